@@ -63,7 +63,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     /// Returns whether to copy a category of options from the user's command line into this suggested command. For example, <c>Status</c>
     /// needs the options that select the cluster, but not those that configure it.
     /// </summary>
-    public bool Needs(OptionPropagation kind) => Target switch
+    public bool InheritsOptions(OptionPropagation kind) => Target switch
     {
         nameof(Docs) or "--help" => false,
         nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "Kibana" or "LocalDown" =>
@@ -74,7 +74,7 @@ internal sealed record Advice(string Target, string? Argument = null)
 
     public override string ToString()
     {
-        if (Invocation.Current is { } run) return run.Write(this);
+        if (Invocation.Current is { } run) return run.Format(this);
         if (Target != Rerun.Target) return ToCommand(propagated: []).ToString();
 
         // Without a run, there is nothing to repeat. The caller can replace this placeholder with NextCommand.For.

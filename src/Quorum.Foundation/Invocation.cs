@@ -40,33 +40,33 @@ internal sealed class Invocation(
     public DeployedCheckout? Deployed { get; set; }
 
     /// <summary>Reads an environment variable of the run.</summary>
-    public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
+    public Func<string, string?> GetVariable { get; set; } = Environment.GetEnvironmentVariable;
 
     /// <summary>Whether the run is a step of a GitHub job, where nobody can log in or type.</summary>
-    public bool IsJob => Variable("GITHUB_ACTIONS") == "true";
+    public bool IsGitHubJob => GetVariable("GITHUB_ACTIONS") == "true";
 
     /// <summary>The shell in which the user will paste suggested commands.</summary>
     public ShellSyntax Shell { get; set; } = ShellSyntax.Posix;
 
     public SuggestedCommands SuggestedCommands { get; } = new();
 
-    public string Write(Advice advice)
+    public string Format(Advice advice)
     {
         if (advice.Target == Advice.Rerun.Target) return RerunCommand(advice).ToString();
 
         var command = advice.ToCommand(PropagatedArguments(advice));
         var needsDeployedCommit = advice is { Deploys: true, OfThisCheckout: false } && !TargetsOtherProfile(advice);
-        return needsDeployedCommit && Deployed is not null ? Deployed.Write(advice, command) : command.ToString();
+        return needsDeployedCommit && Deployed is not null ? Deployed.Format(advice, command) : command.ToString();
     }
 
     /// <summary>Returns the arguments of this run that must be added to the suggested command.</summary>
     public IEnumerable<string> PropagatedArguments(Advice advice)
     {
-        if (!advice.Needs(OptionPropagation.Address) || TargetsOtherProfile(advice)) return [];
+        if (!advice.InheritsOptions(OptionPropagation.Address) || TargetsOtherProfile(advice)) return [];
 
         var adviceOptions = advice.Options.ToLookup(option => option.Name, option => option.Value);
         var words = options
-            .Where(option => advice.Needs(option.Propagation) && !adviceOptions.Contains(option.Name))
+            .Where(option => advice.InheritsOptions(option.Propagation) && !adviceOptions.Contains(option.Name))
             .SelectMany(option => ArgumentsOf(option.Name));
         if (profile != DefaultProfile && !adviceOptions.Contains(Profile)) words = [Profile, profile, .. words];
 
@@ -79,7 +79,7 @@ internal sealed class Invocation(
     /// </summary>
     public IEnumerable<(string Name, string? Value)> ConfigurationOptions(Advice command)
     {
-        if (!command.Needs(OptionPropagation.Shape)) yield break;
+        if (!command.InheritsOptions(OptionPropagation.Shape)) yield break;
 
         foreach (var option in options.Where(each => each.Propagation == OptionPropagation.Shape || each.Name == "--infra-options"))
         {

@@ -6,10 +6,10 @@ namespace Quorum.Foundation;
 /// A run's deadline: the time when its CI job times out or its credentials expire. The run stops itself before the deadline, with every
 /// node running.
 /// </summary>
-/// <param name="eventText">What happens at the deadline, for use in messages, e.g. <c>the job times out</c>.</param>
-internal sealed class RunDeadline(DateTimeOffset deadline, string eventText)
+/// <param name="deadlineCause">What happens at the deadline, for use in messages, e.g. <c>the job times out</c>.</param>
+internal sealed class RunDeadline(DateTimeOffset deadline, string deadlineCause)
 {
-    public const string JobVariable = "QUORUM_JOB_ENDS", CredentialExpiryVariable = "AWS_CREDENTIAL_EXPIRATION";
+    public const string JobEndVariable = "QUORUM_JOB_ENDS", CredentialExpiryVariable = "AWS_CREDENTIAL_EXPIRATION";
 
     /// <summary>The time that a run needs to clean up, release the lock and write its report.</summary>
     private static readonly TimeSpan CleanupMargin = TimeSpan.FromMinutes(5);
@@ -35,11 +35,11 @@ internal sealed class RunDeadline(DateTimeOffset deadline, string eventText)
     /// <exception cref="StageException">The job's deadline is not a valid time.</exception>
     public static RunDeadline? Read(Func<string, string?> getVariable, bool usesAws)
     {
-        var text = getVariable(JobVariable);
+        var text = getVariable(JobEndVariable);
         var jobDeadline = TimeOf(text);
         if (jobDeadline is null && !string.IsNullOrEmpty(text))
             throw new StageException(
-                $"The job's deadline in the environment variable {JobVariable} is not a valid time.",
+                $"The job's deadline in the environment variable {JobEndVariable} is not a valid time.",
                 "set it to seconds since 1970, or to a time such as 2027-01-31T18:00:00Z");
 
         // Only session credentials in environment variables set a deadline. Other credentials are renewed automatically.
@@ -57,7 +57,8 @@ internal sealed class RunDeadline(DateTimeOffset deadline, string eventText)
         if (now + needed > StopsAt) throw StopException($"too little time is left for {activity}");
     }
 
-    public OutOfTimeException StopException(string why) => new($"Stopped, because {eventText} at {Durations.Clock(deadline)} UTC: {why}.");
+    public OutOfTimeException StopException(string why) =>
+        new($"Stopped, because {deadlineCause} at {Durations.Clock(deadline)} UTC: {why}.");
 
     private static DateTimeOffset? TimeOf(string? text)
     {

@@ -16,7 +16,7 @@ internal static partial class SecretPatterns
     private const string HeaderName = @"(\bx-[a-z-]{0,40}(key|token|secret|auth) | api-key | private-token | authorization)";
 
     /// <summary>The end of a secret's name. <c>filler_token</c> is a setting of the shingle filter.</summary>
-    private const string Name = $"""
+    private const string SecretNameSuffix = $"""
         (passw(or)?d | passphrase | [_-](pass|pwd) | secret | token(?<!filler_token) | salt | credentials?
         | (api|access|secret|private|encryption|signing|licen[cs]e|account|subscription)[_-]?key | {HeaderName})
         """;
@@ -98,7 +98,7 @@ internal static partial class SecretPatterns
     private static partial Regex Header();
 
     [GeneratedRegex($$"""
-        {{Name}}
+        {{SecretNameSuffix}}
         ( [\\"'\]]{0,8} [ ]{0,8} [:=] [ ]{0,8} {{QuotedValue}}
         | = {{BareValue}}
         | :[ ] (?!{{NonSecret}}) {{HasDigit}} (?<secret>[\w+=!@%^*~-]{6,}) (?=["'\r\n]|\z))    # YAML
@@ -106,7 +106,7 @@ internal static partial class SecretPatterns
     private static partial Regex Assignment();
 
     [GeneratedRegex($$"""
-        --[a-z-]{0,40}{{Name}}[ ] ({{QuotedValue}} | (?!-){{HasDigit}}{{BareValue}})
+        --[a-z-]{0,40}{{SecretNameSuffix}}[ ] ({{QuotedValue}} | (?!-){{HasDigit}}{{BareValue}})
         | (?<!\S)(-u|--(proxy-)?user)[ =]["']?[a-z][\w.@-]{0,64}: {{BareValue}}
         """, Options)]
     private static partial Regex Option();
@@ -117,7 +117,7 @@ internal static partial class SecretPatterns
     [GeneratedRegex(@"\bBearer [\w.=-]{16}|\bAKIA[0-9A-Z]{16}|PRIVATE KEY-----")]
     private static partial Regex KeyFragment();
 
-    [GeneratedRegex($@"({Name} | headers\.cookie)\z", Options)]
+    [GeneratedRegex($@"({SecretNameSuffix} | headers\.cookie)\z", Options)]
     private static partial Regex SecretFieldName();
 
     [GeneratedRegex($@"\A{NonSecret}", Options)]

@@ -13,7 +13,7 @@ public static class InfraProgram
     /// <summary>
     /// The compiled program from <c>infra/</c>, loaded from the build's output folder. Null if the build does not reference it.
     /// </summary>
-    internal static Assembly? OfTheBuild { get; } = LoadProgramOfTheBuild();
+    internal static Assembly? TeamAssembly { get; } = LoadTeamAssembly();
 
     /// <summary>
     /// Runs the Pulumi program. It defines the cluster, then adds the resources of your <see cref="IOwnResources"/> classes.
@@ -39,18 +39,18 @@ public static class InfraProgram
     /// <returns>The stack's outputs, which the pipeline reads as <c>InfraOutputs</c>.</returns>
     public static Task<IDictionary<string, object?>> DefineAsync(
         InfraConfig config, ComponentResourceOptions? options = null) =>
-        DefineAsync(config, options, team: []);
+        DefineAsync(config, options, teamResources: []);
 
     internal static async Task<IDictionary<string, object?>> DefineAsync(
-        InfraConfig config, ComponentResourceOptions? options, IReadOnlyList<IOwnResources> team)
+        InfraConfig config, ComponentResourceOptions? options, IReadOnlyList<IOwnResources> teamResources)
     {
         // Run the team's Pulumi transformations before Quorum's own, so that the stack's JSON export includes the team's changes.
         options ??= new();
-        foreach (var (place, own) in team.Index())
-            options.ResourceTransformations.Insert(place, resource => own.Transform(config, resource));
+        foreach (var (position, teamResource) in teamResources.Index())
+            options.ResourceTransformations.Insert(position, resource => teamResource.Transform(config, resource));
 
         var cluster = await Cluster.CreateAsync(config, options);
-        foreach (var own in team) own.AddTo(cluster);
+        foreach (var teamResource in teamResources) teamResource.AddTo(cluster);
 
         return cluster.Outputs;
     }
@@ -62,7 +62,7 @@ public static class InfraProgram
            select (IOwnResources)Activator.CreateInstance(type)!,
     ];
 
-    private static Assembly? LoadProgramOfTheBuild()
+    private static Assembly? LoadTeamAssembly()
     {
         var file = Path.Combine(AppContext.BaseDirectory, "Infra.dll");
         return File.Exists(file) ? Assembly.LoadFrom(file) : null;

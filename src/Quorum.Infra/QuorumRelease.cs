@@ -7,7 +7,7 @@ internal static class QuorumRelease
     /// The name of the stack output that records which Quorum release last updated the stack. An update by a release before 1.3.0 removes
     /// this output.
     /// </summary>
-    public const string Output = "quorumRelease";
+    public const string OutputName = "quorumRelease";
 
     public static string Current { get; } = typeof(QuorumRelease).Assembly.GetName().Version!.ToString(fieldCount: 3);
 

@@ -16,7 +16,7 @@ internal static class Examples
     }
 
     public static InfraConfig WithPrerequisitesOf(this InfraConfig config, InfraConfigKey key) =>
-        key.Option.Needs is { } needed ? config.WithExample(InfraConfigKeys.Find(needed)!) : config;
+        key.Option.RequiresKey is { } needed ? config.WithExample(InfraConfigKeys.Find(needed)!) : config;
 
     /// <summary>Changes one option, if it is a switch or a number or has an example. The result may be invalid.</summary>
     public static InfraConfig? WithAnotherValue(this InfraConfig config, InfraConfigKey key) => key.Get(config) switch

@@ -16,11 +16,11 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 {
     public const string Prefix = "weather-";
 
-    private const int LargeIndices = 3, MaxRolledIndices = 2, MaxRelocations = 2;
+    private const int LargeIndexCount = 3, MaxRolledIndices = 2, MaxRelocations = 2;
     private const long ShardBytes = 256L << 20, MinVolumeRate = 4L << 20, TunnelRate = 1 << 20;
     private const string ExcludedSetting = "index.routing.allocation.exclude._name";
 
-    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lab _lab;
     private readonly SeededRandom _random;
@@ -31,7 +31,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     private BackgroundLoad(Lab lab, ulong seed) => (_lab, _random) = (lab, new(seed));
 
     /// <summary>The number of events of each kind that have occurred.</summary>
-    public Dictionary<string, int> Events { get; } = [];
+    public Dictionary<string, int> EventCounts { get; } = [];
 
     /// <summary>Pauses new events while set. A scenario that spans months needs such pauses, because each event costs real time.</summary>
     public bool IsPaused { get; set; }
@@ -70,7 +70,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     {
         OnCluster(state =>
         {
-            for (var number = 0; number < LargeIndices; number++)
+            for (var number = 0; number < LargeIndexCount; number++)
                 Model.CreateIndex(state.Master!, $"{Prefix}large-{number}", shards: 2, replicas: 1, bytesPerShard: ShardBytes);
         });
         await _lab.UntilAsync(() => Task.FromResult(_lab.World.Do(AreGreen)));
@@ -85,13 +85,14 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         {
             if (!IsPaused) await RunRandomEventAsync(tick);
 
-            await _lab.Clock.Delay(Tick * (0.5 + _random.NextDouble()), _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _lab.Clock.Delay(TickInterval * (0.5 + _random.NextDouble()), _end.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private async Task RunRandomEventAsync(int tick)
     {
-        OnCluster(Write);
+        OnCluster(WriteDocument);
         OnCluster(RelocateShards);
         if (tick % 20 == 3) OnCluster(RollOver);
         if (tick % 45 == 1) OnCluster(ChangeTier);
@@ -103,10 +104,10 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         if (Model.Cluster is { Master: { } master } state && Model.HasMaster(master)) runEvent(state);
     });
 
-    private void Write(ClusterState state)
+    private void WriteDocument(ClusterState state)
     {
         if (OneOf(OwnIndices(state)) is { } index && Model.Write(state.Master!, OneOf(index.Shards)!) == WriteOutcome.Acknowledged)
-            Count("write");
+            CountEvent("write");
     }
 
     /// <summary>Starts shard relocations. Each volume, including a newly added one, gets its own random transfer rate.</summary>
@@ -120,7 +121,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         {
             var shard = OneOf(idle)!;
             if (!IsIdle(shard)) continue;
-            if (Model.Move(state.Master!, OneOf(shard.Copies)!, OneOf(state.Nodes)!) == UpdateOutcome.Done) Count("move");
+            if (Model.Move(state.Master!, OneOf(shard.Copies)!, OneOf(state.Nodes)!) == UpdateOutcome.Done) CountEvent("move");
         }
 
         static bool IsIdle(ShardGroup shard) => shard.Copies.TrueForAll(copy => copy.State == CopyState.Started);
@@ -129,19 +130,19 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     /// <summary>Creates an index that stays in ILM's force merge step, and deletes the oldest such index.</summary>
     private void RollOver(ClusterState state)
     {
-        var name = $"{Prefix}rolled-{Events.GetValueOrDefault("rollover")}";
+        var name = $"{Prefix}rolled-{EventCounts.GetValueOrDefault("rollover")}";
         var ilmSettings = new Dictionary<string, string> { ["index.lifecycle.name"] = "weather" };
         if (Model.CreateIndex(state.Master!, name, settings: ilmSettings) is not { } index) return;
 
-        Count("rollover");
+        CountEvent("rollover");
         var merging = new LifecycleProgress("warm", "forcemerge", "segment-count", Date: 0);
-        if (Model.PutLifecycle(state.Master!, index, merging) == UpdateOutcome.Done) Count("merge");
+        if (Model.PutLifecycle(state.Master!, index, merging) == UpdateOutcome.Done) CountEvent("merge");
 
         _rolledIndices.Enqueue(index);
         if (_rolledIndices.Count <= MaxRolledIndices) return;
 
         var oldest = _rolledIndices.Dequeue();
-        if (Model.DeleteIndex(state.Master!, oldest.Name) == UpdateOutcome.Done) Count("deletion");
+        if (Model.DeleteIndex(state.Master!, oldest.Name) == UpdateOutcome.Done) CountEvent("deletion");
     }
 
     /// <summary>Simulates a move to another tier, by excluding a shard copy's current node with an allocation filter.</summary>
@@ -151,7 +152,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         if (OneOf(index.Shards[0].Copies)!.Node is not { } holder) return;
 
         var filter = new Dictionary<string, string?> { [ExcludedSetting] = holder.Name };
-        if (Model.PutIndexSettings(state.Master!, index, filter) == UpdateOutcome.Done) Count("tier");
+        if (Model.PutIndexSettings(state.Master!, index, filter) == UpdateOutcome.Done) CountEvent("tier");
     }
 
     private async Task BeginSnapshotAsync(int tick)
@@ -166,7 +167,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 
         const string body = $$"""{"indices":"{{Prefix}}*","include_global_state":false,"partial":true}""";
         await _lab.SendAsync("PUT", $"{repository}/{Prefix}{_lab.Clock.Now.ToUnixTimeSeconds()}-{tick}", body);
-        Count("snapshot");
+        CountEvent("snapshot");
     }
 
     private static async Task TryAsync(Func<Task> call)
@@ -186,5 +187,5 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 
     private T? OneOf<T>(IReadOnlyList<T> all) => all.Count == 0 ? default : all[_random.Next(all.Count)];
 
-    private void Count(string eventKind) => Events[eventKind] = Events.GetValueOrDefault(eventKind) + 1;
+    private void CountEvent(string eventKind) => EventCounts[eventKind] = EventCounts.GetValueOrDefault(eventKind) + 1;
 }

@@ -49,9 +49,9 @@ internal static class CommandCalls
         StageContext context,
         ProvisionedCluster? cluster = null,
         IProgress<StageProgress>? progress = null,
-        Action<string>? say = null,
+        Action<string>? onMessage = null,
         CancellationToken cancellation = default) =>
-        Run(context, cluster, progress, say).RunAsync(command, cancellation);
+        CreateRun(context, cluster, progress, onMessage).RunAsync(command, cancellation);
 
     public static Task<StageOutcome> PreviewOnAsync(this Command command, StageContext context, ProvisionedCluster? cluster = null) =>
         new SingleRun(context, cluster) { DryRun = true }.RunAsync(command, default);
@@ -63,19 +63,19 @@ internal static class CommandCalls
         ProvisionedCluster cluster,
         IProgress<StageProgress>? progress = null,
         CancellationToken cancellation = default) =>
-        Run(context, cluster, progress).RunAsync(command, results => results.Of<RolledCluster>(), cancellation);
+        CreateRun(context, cluster, progress).RunAsync(command, results => results.Of<RolledCluster>(), cancellation);
 
     public static async Task<StageRun<QuorumSettings>> RunOnAsync(
         this LocalUpCommand command, QuorumSettings settings, IClock? clock = null)
     {
         using var context = new StageContext(settings, clock ?? SystemClock.Instance);
-        return await Run(context).RunAsync(command, results => results.Settings, default);
+        return await CreateRun(context).RunAsync(command, results => results.Settings, default);
     }
 
     public static async Task<StageOutcome> RunOnAsync(this LocalDownCommand command, QuorumSettings settings, IClock? clock = null)
     {
         using var context = new StageContext(settings, clock ?? SystemClock.Instance);
-        return await Run(context).RunAsync(command, default);
+        return await CreateRun(context).RunAsync(command, default);
     }
 
     public static Task<StageRun<BuiltImage>> RunOnAsync(
@@ -83,7 +83,7 @@ internal static class CommandCalls
         StageContext context,
         IProgress<StageProgress>? progress = null,
         CancellationToken cancellation = default) =>
-        Run(context, progress: progress).RunAsync(command, results => results.Built, cancellation);
+        CreateRun(context, progress: progress).RunAsync(command, results => results.Built, cancellation);
 
     public static Task<StageRun<PushedImage>> RunOnAsync(
         this PushToEcrCommand command,
@@ -92,13 +92,13 @@ internal static class CommandCalls
         IProgress<StageProgress>? progress = null,
         CancellationToken cancellation = default)
     {
-        var run = Run(context, progress: progress);
+        var run = CreateRun(context, progress: progress);
         run.Results.Built = built;
         return run.RunAsync(command, results => results.Pushed, cancellation);
     }
 
     public static Task<StageRun<ProvisionedInfra>> RunOnAsync(this ProvisionInfraCommand command, StageContext context) =>
-        Run(context).RunAsync(command, results => results.Infra, default);
+        CreateRun(context).RunAsync(command, results => results.Infra, default);
 
     public static Task<StageRun<RolledCluster>> RunOnAsync(
         this RollServiceCommand command,
@@ -108,7 +108,7 @@ internal static class CommandCalls
         IProgress<StageProgress>? progress = null,
         CancellationToken cancellation = default)
     {
-        var run = Run(context, cluster, progress);
+        var run = CreateRun(context, cluster, progress);
         run.Results.Pushed = image;
         return run.RunAsync(command, results => results.Of<RolledCluster>(), cancellation);
     }
@@ -117,17 +117,17 @@ internal static class CommandCalls
     public static Task<StageRun<SmokeResult>> SmokeAsync(StageContext context, ProvisionedCluster cluster, PushedImage? image = null)
     {
         var command = new SmokeTestClusterCommand(context.Settings.Root, Since: null, context.Settings.WriteProbe);
-        var run = Run(context, cluster);
+        var run = CreateRun(context, cluster);
         run.Results.Pushed = image;
         return run.RunAsync(command, results => results.Of<SmokeResult>(), default);
     }
 
     public static Task<StageRun<VerifyResult>> RunOnAsync(this VerifyCommand command, StageContext context, ProvisionedCluster cluster) =>
-        Run(context, cluster).RunAsync(command, results => results.Of<VerifyResult>(), default);
+        CreateRun(context, cluster).RunAsync(command, results => results.Of<VerifyResult>(), default);
 
     public static Task<StageRun<DrillResult>> RunOnAsync(
         this DrillCommand command, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation = default) =>
-        Run(context, cluster).RunAsync(command, results => results.Of<DrillResult>(), cancellation);
+        CreateRun(context, cluster).RunAsync(command, results => results.Of<DrillResult>(), cancellation);
 
     /// <summary>Returns what <c>Curl PATH</c> prints.</summary>
     public static async Task<string> CurlAsync(ProvisionedCluster cluster, string path)
@@ -138,7 +138,10 @@ internal static class CommandCalls
         return printed;
     }
 
-    private static SingleRun Run(
-        StageContext context, ProvisionedCluster? cluster = null, IProgress<StageProgress>? progress = null, Action<string>? say = null) =>
-        new(context, cluster) { Display = new(progress) { OnMessage = say ?? (_ => { }) } };
+    private static SingleRun CreateRun(
+        StageContext context,
+        ProvisionedCluster? cluster = null,
+        IProgress<StageProgress>? progress = null,
+        Action<string>? onMessage = null) =>
+        new(context, cluster) { Display = new(progress) { OnMessage = onMessage ?? (_ => { }) } };
 }

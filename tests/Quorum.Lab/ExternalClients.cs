@@ -4,30 +4,30 @@ using System.Text.Json.Nodes;
 namespace Quorum.Testing;
 
 /// <param name="Lost">The number of acknowledged documents that are missing from at least one shard copy.</param>
-/// <param name="WithoutMaster">The periods in which no node reported a master. Each master handover causes such a period.</param>
+/// <param name="MasterOutages">The periods in which no node reported a master. Each master handover causes such a period.</param>
 /// <param name="FewestVoters">The size of the smallest voting configuration that was observed.</param>
 internal sealed record ClientObservations(
-    int Acknowledged, int Lost, int Polls, int RedPolls, IReadOnlyList<TimeSpan> WithoutMaster, int FewestVoters)
+    int Acknowledged, int Lost, int Polls, int RedPolls, IReadOnlyList<TimeSpan> MasterOutages, int FewestVoters)
 {
     public bool IsUnharmed(int handovers) =>
-        this is { Acknowledged: > 0, Lost: 0, Polls: > 0, RedPolls: 0, FewestVoters: >= 3 } && WithoutMaster.Count <= handovers;
+        this is { Acknowledged: > 0, Lost: 0, Polls: > 0, RedPolls: 0, FewestVoters: >= 3 } && MasterOutages.Count <= handovers;
 
     public override string ToString() =>
         $"{Acknowledged} acknowledged writes, {Lost} lost; {Polls} polls, {RedPolls} red, at least {FewestVoters} voters, "
-        + (WithoutMaster is []
+        + (MasterOutages is []
             ? "always a master"
-            : $"no master for {string.Join(" and ", WithoutMaster.Select(time => $"{time.TotalSeconds:0.0} s"))}");
+            : $"no master for {string.Join(" and ", MasterOutages.Select(time => $"{time.TotalSeconds:0.0} s"))}");
 }
 
 /// <summary>Two clients that write documents and monitor health. They share no code with Quorum, and survive a killed runner.</summary>
 internal sealed class ExternalClients(Lab lab, HttpClient http)
 {
-    private const int Indices = 4, Copies = 2;
+    private const int Indices = 4, CopiesPerShard = 2;
     private const string SettledHealthPath = "/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s";
     private const string State =
         "/_cluster/state/master_node,metadata?local=true&filter_path=master_node,metadata.cluster_coordination.last_committed_config";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly List<int> _acknowledged = [];
     private Uri? _lastRespondingNode;
@@ -39,7 +39,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
     public async Task<ClientObservations> ObserveDuringAsync(Func<Task> change)
     {
         for (var number = 0; _lastDocumentId == 0 && number < Indices; number++)
-            await RequireAsync(HttpMethod.Put, $"/{Index(number)}", new { settings = new { number_of_replicas = Copies - 1 } });
+            await RequireAsync(HttpMethod.Put, $"/{Index(number)}", new { settings = new { number_of_replicas = CopiesPerShard - 1 } });
         await RequireAsync(HttpMethod.Get, SettledHealthPath);
         var (before, changing) = (_acknowledged.Count, change());
         var watching = WatchAsync(changing);
@@ -49,7 +49,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
 
     private async Task WriteAsync(Task change)
     {
-        for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
+        for (; !change.IsCompleted; await lab.Clock.Delay(RequestInterval, lab.Cancellation))
         {
             var id = ++_lastDocumentId;
             if (await RequestAsync(HttpMethod.Put, $"/{Index(id)}/_doc/{id}", new { id }) is not null) _acknowledged.Add(id);
@@ -60,7 +60,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
     {
         var (polls, redPolls, voters, masterOutages) = (0, 0, int.MaxValue, new List<TimeSpan>());
         DateTimeOffset? masterLostAt = null;
-        for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
+        for (; !change.IsCompleted; await lab.Clock.Delay(RequestInterval, lab.Cancellation))
         {
             if (await RequestAsync(HttpMethod.Get, State, requiredField: "master_node") is not { } state)
             {
@@ -93,7 +93,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
             var read = await RequireAsync(HttpMethod.Post, $"/{copy!["index"]}/_mget?preference=_only_nodes:{copy["id"]}", new { ids });
             found.AddRange(read["docs"]!.AsArray().Select(document => (int?)document!["_source"]?["id"]).OfType<int>());
         }
-        return _acknowledged.Count - found.CountBy(id => id).Count(document => document.Value == Copies);
+        return _acknowledged.Count - found.CountBy(id => id).Count(document => document.Value == CopiesPerShard);
     }
 
     private async Task<JsonNode> RequireAsync(HttpMethod method, string path, object? body = null) =>

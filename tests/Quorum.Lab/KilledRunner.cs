@@ -30,7 +30,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         bool IsNewStep(string printed)
         {
             output.Append(printed);
-            var step = Step.Match(printed);
+            var step = StepPattern.Match(printed);
             if (!step.Success || steps.Contains(step.Value)) return false;
 
             steps.Add(step.Value);
@@ -43,7 +43,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
     {
         var runner = new Runner { PollMultiplier = 1 };
         LabRun? run = null;
-        await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { OnOutput = Read }));
+        await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { OnOutput = KillIfDue }));
         if (run is not null) return run.Succeeded;
 
         // Normally the next run detects that the lock holder's process has exited. In memory, all runs share one process, so the test must
@@ -52,7 +52,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         await new SsmLock(context.Records).ForceReleaseAsync(lab.Cancellation);
         return null;
 
-        void Read(string printed)
+        void KillIfDue(string printed)
         {
             if (!runner.IsDead && shouldKill(printed)) runner.Kill();
         }
@@ -79,5 +79,5 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
 
     // Quorum prints "left on" while shard copies are relocating.
     [GeneratedRegex(@"(?<= reshape: )(drain|mark|take|restart|stop|remove|move|update) .*|create the services|(?<=B\) )left on")]
-    private static partial Regex Step { get; }
+    private static partial Regex StepPattern { get; }
 }

@@ -46,9 +46,10 @@ internal sealed partial class Lab
     }
 
     /// <summary>Sets whether AWS can launch instances in the zones with the specified letters.</summary>
-    public async Task SetZonesAvailableAsync(bool open, string zones)
+    public async Task SetZonesAvailableAsync(bool isAvailable, string zones)
     {
-        foreach (var letter in zones) await CallCloudAsync(open ? HttpMethod.Put : HttpMethod.Delete, $"zones/{Settings.Region}{letter}");
+        foreach (var letter in zones)
+            await CallCloudAsync(isAvailable ? HttpMethod.Put : HttpMethod.Delete, $"zones/{Settings.Region}{letter}");
     }
 
     public async Task TerminateAsync(IEnumerable<Instance> instances)

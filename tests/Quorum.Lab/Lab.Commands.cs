@@ -75,7 +75,7 @@ internal sealed partial class Lab
     public QuorumSettings Settings => SettingsOf(Read(["--profile", Profile]));
 
     /// <summary>A transcript of the commands that have run, with their output.</summary>
-    public string Printed => _transcript.ToString();
+    public string Transcript => _transcript.ToString();
 
     /// <summary>
     /// Returns the last command's report. Call this before changing the checkout, because the report includes the current commit.
@@ -133,10 +133,10 @@ internal sealed partial class Lab
         if (Page.Given(arguments, "profile") is { } givenProfile) Profile = givenProfile;
         else if (Profile != DefaultProfile) arguments = [.. arguments, "--profile", Profile];
 
-        Invocation.Current = Setting.Run(Profile, arguments);
-        Invocation.Current.Variable = name => hooks?.Variables.GetValueOrDefault(name);
-        Invocation.Current.Shell = ShellSyntax.FindByName(Invocation.Current.Variable(ShellSyntax.Variable) ?? "posix");
-        using var screen = new Screen(hooks?.OnOutput);
+        Invocation.Current = Setting.InvocationOf(Profile, arguments);
+        Invocation.Current.GetVariable = name => hooks?.Variables.GetValueOrDefault(name);
+        Invocation.Current.Shell = ShellSyntax.FindByName(Invocation.Current.GetVariable(ShellSyntax.Variable) ?? "posix");
+        using var screen = new OutputWriter(hooks?.OnOutput);
         var succeeded = await RunAsync(Read(arguments, hooks?.Variables), screen, hooks ?? new());
         var run = new LabRun(string.Join(' ', arguments), succeeded, screen.ToString().Replace("\r\n", "\n"));
         lock (_transcript)
@@ -171,7 +171,7 @@ internal sealed partial class Lab
         {
             DryRun = input.IsOn("DryRun"),
         };
-        runner.Context.Aws.Role = hooks.Role;
+        runner.Context.Aws.RoleCredentials = hooks.Role;
         try
         {
             foreach (var command in plan)
@@ -187,7 +187,7 @@ internal sealed partial class Lab
         }
         finally
         {
-            RunSummary.WriteEnd(console, runner.Subject, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
+            RunSummary.WriteEnd(console, runner.Subject, [.. display.Outcomes, .. display.FailedViewCommands], hasReport: false);
             var reporter = new RunReporter(runner.Context.Settings, runner.Results, runner.Subject);
             hooks.OnEnded?.Invoke(runner.Results);
             _results = runner.Results;
@@ -198,7 +198,7 @@ internal sealed partial class Lab
     private BuildInput Read(IReadOnlyList<string> arguments, Dictionary<string, string>? variables = null) => InputReader.Read(
         Build, InputSources.OfThisProcess() with { Arguments = arguments, Variables = variables ?? [], WorkingFolder = Root });
 
-    private sealed class Screen(Action<string>? onOutput) : StringWriter
+    private sealed class OutputWriter(Action<string>? onOutput) : StringWriter
     {
         public override void Write(string? value)
         {

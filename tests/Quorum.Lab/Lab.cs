@@ -37,7 +37,7 @@ internal sealed partial class Lab : IAsyncDisposable
         Mode = mode;
         Copy = new(prefersMemory: mode == LabMode.Memory);
         _machine = machine;
-        Begin(ScenarioLimit);
+        BeginScenario(ScenarioLimit);
     }
 
     public LabMode Mode { get; }
@@ -81,7 +81,7 @@ internal sealed partial class Lab : IAsyncDisposable
     }
 
     /// <summary>Starts a new time limit, even if the previous limit was exceeded, and clears the recorded output.</summary>
-    public void Begin(TimeSpan limit)
+    public void BeginScenario(TimeSpan limit)
     {
         _timeout.Dispose();
         _timeout = new(limit, Clock.Timers());
@@ -111,7 +111,7 @@ internal sealed partial class Lab : IAsyncDisposable
             await _machine.StartAsync(Copy.LocalFolder, Port);
             await Clock.Delay(SettleTime, CancellationToken.None);
         }
-        Begin(ScenarioLimit);
+        BeginScenario(ScenarioLimit);
     }
 
     /// <summary>

@@ -25,7 +25,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     public static IReadOnlyList<string[]> AllCommands(string text) => [.. Command.Matches(text).Select(CommandText).Select(SplitArguments)];
 
     /// <summary>Splits a command line into arguments, as a shell does.</summary>
-    public static string[] SplitArguments(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
+    public static string[] SplitArguments(string command) => [.. ArgumentPattern.Matches(command).Select(match => match.Value.Trim('\''))];
 
     /// <summary>
     /// Applies the edits that the advice describes: <c>git switch</c>, <c>copy A to B</c>, <c>set NAME to VALUE in FILE</c> and <c>set
@@ -33,9 +33,10 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     /// </summary>
     public void ApplyEdits(Lab lab)
     {
-        if (GitSwitchPattern.Match(Line) is { Success: true } switched) lab.Git("switch", "--detach", switched.Groups["commit"].Value);
+        if (GitSwitchPattern.Match(Line) is { Success: true } gitSwitch) lab.Git("switch", "--detach", gitSwitch.Groups["commit"].Value);
         foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.PathOf(copy.Groups["from"].Value), lab.PathOf(copy.Groups["to"].Value));
-        foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
+        foreach (Match set in SetParameterPattern.Matches(Line))
+            lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
         foreach (Match option in SetInfraOptionPattern.Matches(Line))
             lab.SetInfraOption(option.Groups["key"].Value, string.Join(',', option.Groups["item"].Captures.Select(item => item.Value)));
     }
@@ -48,7 +49,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     private static partial Regex Command { get; }
 
     [GeneratedRegex(@"'[^']*'|\S+")]
-    private static partial Regex Word { get; }
+    private static partial Regex ArgumentPattern { get; }
 
     [GeneratedRegex(@"git switch --detach (?<commit>[0-9a-f]+) && ")]
     private static partial Regex GitSwitchPattern { get; }
@@ -57,7 +58,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     private static partial Regex Copy { get; }
 
     [GeneratedRegex(@"set (?<name>[A-Z]\w+) to (?<value>\S+) in (?<file>\.nuke/\S+\.json)")]
-    private static partial Regex Set { get; }
+    private static partial Regex SetParameterPattern { get; }
 
     [GeneratedRegex("""set "(?<key>\w+)": \["(?<item>[^"]+)"(, "(?<item>[^"]+)")*\] in InfraOptions in \.nuke/""")]
     private static partial Regex SetInfraOptionPattern { get; }

@@ -3,8 +3,8 @@ using Quorum.Rollout;
 namespace Quorum.Testing;
 
 /// <summary>The start time of each phase in the restart of one set of slots. The phases follow each other without gaps.</summary>
-/// <param name="Marks">The start of each of <see cref="Phases"/>, then the end of the last one.</param>
-internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Marks)
+/// <param name="PhaseBoundaries">The start of each of <see cref="Phases"/>, then the end of the last one.</param>
+internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> PhaseBoundaries)
 {
     /// <summary>
     /// The phases of a restart. Drain lasts until the stop request, stop until the node is gone, start until the last Java process exists,
@@ -12,7 +12,7 @@ internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> 
     /// </summary>
     public static IReadOnlyList<string> Phases { get; } = ["drain", "stop", "start", "join", "recovery", "the rest"];
 
-    public IEnumerable<double> Seconds => Marks.Zip(Marks.Skip(1), (from, to) => (to - from).TotalSeconds);
+    public IEnumerable<double> Seconds => PhaseBoundaries.Zip(PhaseBoundaries.Skip(1), (from, to) => (to - from).TotalSeconds);
 
     /// <param name="processStartTimes">When each slot's new process started.</param>
     internal static IReadOnlyList<RestartTimes> Of(
@@ -21,22 +21,33 @@ internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> 
         var decisions = journal.Where(step => step.TookSeconds is null).ToList();
         var setOpenings = decisions.Where(step => step.Kind == nameof(DecisionKind.OpenSet)).ToList();
         var ends = setOpenings.Skip(1).Select(step => step.At).Append(journal[^1].At);
-        return [.. setOpenings.Zip(ends, Set)];
+        return [.. setOpenings.Zip(ends, TimesOfSet)];
 
-        RestartTimes Set(JournalEntry open, DateTimeOffset end)
+        RestartTimes TimesOfSet(JournalEntry opening, DateTimeOffset end)
         {
-            var steps = decisions.Skip(decisions.IndexOf(open) + 1).TakeWhile(step => step.Kind != open.Kind).ToList();
-            DateTimeOffset Last(DecisionKind kind) => steps.FindLast(step => step.Kind == $"{kind}")?.At ?? open.At;
+            var steps = decisions.Skip(decisions.IndexOf(opening) + 1).TakeWhile(step => step.Kind != opening.Kind).ToList();
+            DateTimeOffset LastTimeOf(DecisionKind kind) => steps.FindLast(step => step.Kind == $"{kind}")?.At ?? opening.At;
             return InOrder(
-                string.Join(' ', open.Slots),
-                open.At, Last(DecisionKind.Stop), Last(DecisionKind.Start), open.Slots.Max(slot => processStartTimes[slot]),
-                Last(DecisionKind.Unsuppress), Last(DecisionKind.CloseSet), end);
+                string.Join(' ', opening.Slots),
+                opening.At,
+                LastTimeOf(DecisionKind.Stop),
+                LastTimeOf(DecisionKind.Start),
+                opening.Slots.Max(slot => processStartTimes[slot]),
+                LastTimeOf(DecisionKind.Unsuppress),
+                LastTimeOf(DecisionKind.CloseSet),
+                end);
         }
     }
 
     /// <summary>
     /// Clamps the timestamps into order. A phase that was not observed lasts zero seconds, so the phases always add up to the total.
     /// </summary>
-    internal static RestartTimes InOrder(string slots, params DateTimeOffset[] marks) =>
-        new(slots, [.. marks.Select((_, index) => marks[..(index + 1)].Max()).Select(mark => mark < marks[^1] ? mark : marks[^1])]);
+    internal static RestartTimes InOrder(string slots, params DateTimeOffset[] boundaries) =>
+        new(
+            slots,
+            [
+                .. boundaries
+                    .Select((_, index) => boundaries[..(index + 1)].Max())
+                    .Select(mark => mark < boundaries[^1] ? mark : boundaries[^1])
+            ]);
 }

@@ -12,34 +12,34 @@ namespace Quorum.Testing;
 /// </summary>
 internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClients aws)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
     private readonly TimeSpan _pollInterval = RollPolicies.For(lab.Settings).Poll.Longest;
 
     /// <summary>https://www.elastic.co/guide/en/elasticsearch/reference/8.17/restart-cluster.html#restart-cluster-rolling</summary>
-    public static Task<Restarts> CarefulAsync(Lab lab) => RunAsync(lab, waitsForShards: true);
+    public static Task<RollMeasurement> CarefulAsync(Lab lab) => RunAsync(lab, waitsForShards: true);
 
     /// <summary>The next one as soon as the last one is in the cluster again, whatever its shards do.</summary>
-    public static Task<Restarts> CarelessAsync(Lab lab) => RunAsync(lab, waitsForShards: false);
+    public static Task<RollMeasurement> CarelessAsync(Lab lab) => RunAsync(lab, waitsForShards: false);
 
-    private static async Task<Restarts> RunAsync(Lab lab, bool waitsForShards)
+    private static async Task<RollMeasurement> RunAsync(Lab lab, bool waitsForShards)
     {
         using var aws = new AwsClients(lab.Settings);
         var client = await lab.ClientAsync();
         var script = new ScriptedRoll(lab, client, aws);
         var before = await lab.TasksBySlotAsync();
         await using var proof = await WriterProof.StartAsync(
-            client, new ProofOptions { GreenWithin = Limit }, lab.Clock, lab.Cancellation,
+            client, new ProofOptions { GreenWithin = TimeLimit }, lab.Clock, lab.Cancellation,
             endpoint: await lab.EndpointClientAsync());
 
         List<RestartTimes> restarts = [];
         foreach (var node in await script.NodesWithMasterLastAsync())
             restarts.Add(await script.RestartAsync(node, waitsForShards));
 
-        var proved = await proof.FinishAsync(lab.Cancellation);
+        var proofResult = await proof.FinishAsync(lab.Cancellation);
         var after = await lab.TasksBySlotAsync();
         Require(after.Count == before.Count && after.All(task => before[task.Key] != task.Value), "the script did not restart every task");
-        return new(restarts, proved);
+        return new(restarts, proofResult);
     }
 
     /// <summary>This order causes only one master election.</summary>
@@ -54,14 +54,14 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
 
     private async Task<RestartTimes> RestartAsync(NodeInfo node, bool waitsForShards)
     {
-        var began = lab.Clock.Now;
+        var beganAt = lab.Clock.Now;
         if (waitsForShards)
         {
-            await AllocationAsync("primaries");
+            await SetAllocationAsync("primaries");
             await client.FlushAsync(lab.Cancellation);
         }
 
-        var requested = lab.Clock.Now;
+        var stopRequestedAt = lab.Clock.Now;
         await aws.Ecs.UpdateServiceAsync(
             new() { Cluster = lab.Settings.EcsClusterName, Service = node.Name, ForceNewDeployment = true }, lab.Cancellation);
         var (left, started) = await UntilRejoinedAsync(node);
@@ -69,13 +69,13 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
         var joined = lab.Clock.Now;
         if (waitsForShards)
         {
-            await AllocationAsync(null);
-            var health = await client.WaitAsync("wait_for_status=green", Limit, lab.Cancellation);
-            Require(!health.TimedOut, $"the shards of {node.Name} did not recover within {Limit.TotalMinutes:0} min");
+            await SetAllocationAsync(null);
+            var health = await client.WaitAsync("wait_for_status=green", TimeLimit, lab.Cancellation);
+            Require(!health.TimedOut, $"the shards of {node.Name} did not recover within {TimeLimit.TotalMinutes:0} min");
         }
 
         var recovered = lab.Clock.Now;
-        return RestartTimes.InOrder(node.Name, began, requested, left ?? requested, started, joined, recovered, recovered);
+        return RestartTimes.InOrder(node.Name, beganAt, stopRequestedAt, left ?? stopRequestedAt, started, joined, recovered, recovered);
     }
 
     /// <returns>When a poll first missed the node, and when its new process started.</returns>
@@ -84,7 +84,7 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
         DateTimeOffset? left = null;
         while (true)
         {
-            var started = await StartedAsync(node.Name);
+            var started = await StartTimeAsync(node.Name);
             if (started is null) left ??= lab.Clock.Now;
             else if (started != node.Started) return (left, started.Value);
 
@@ -93,7 +93,7 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
     }
 
     /// <summary>When the slot's process started; null while it is not in the cluster.</summary>
-    private async Task<DateTimeOffset?> StartedAsync(string service)
+    private async Task<DateTimeOffset?> StartTimeAsync(string service)
     {
         try
         {
@@ -105,6 +105,6 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
         }
     }
 
-    private Task AllocationAsync(string? enable) =>
+    private Task SetAllocationAsync(string? enable) =>
         client.PutSettingsAsync(new Dictionary<string, string?> { ["cluster.routing.allocation.enable"] = enable }, default);
 }

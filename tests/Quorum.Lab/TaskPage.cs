@@ -38,7 +38,7 @@ internal sealed partial class TaskPage(string root, RunLine run)
         foreach (var line in SetupCommands) await RunAsync($"{line} --profile staging", succeeds: true);
 
         var printed = "";
-        var steps = Step().Matches(new Page($"{Folder}/{name}.md").Text);
+        var steps = StepPattern().Matches(new Page($"{Folder}/{name}.md").Text);
         foreach (var step in steps.Select(match => match.Groups))
         {
             if (step["line"].Success)
@@ -60,8 +60,8 @@ internal sealed partial class TaskPage(string root, RunLine run)
     {
         foreach (var line in sample.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
-            var parts = Spaces().Replace(line, " ").Split('…', StringSplitOptions.TrimEntries).Select(Regex.Escape);
-            var isPrinted = Regex.IsMatch(Spaces().Replace(printed, " "), string.Join(".*", parts));
+            var parts = WhitespacePattern().Replace(line, " ").Split('…', StringSplitOptions.TrimEntries).Select(Regex.Escape);
+            var isPrinted = Regex.IsMatch(WhitespacePattern().Replace(printed, " "), string.Join(".*", parts));
             Assert.True(isPrinted, $"The page shows a line that is not printed: {line}\n{printed}");
         }
     }
@@ -104,8 +104,8 @@ internal sealed partial class TaskPage(string root, RunLine run)
         ^(`(?<path>[^`\s]+)`\n\n```\w+|```text)\n(?<text>[^`]*)```
         | ^\ {4}\./build\.sh\ (?<line>.+?)(\ +\#\ (?<remark>.*))?$
         """, RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Step();
+    private static partial Regex StepPattern();
 
     [GeneratedRegex("[ \t]+")]
-    private static partial Regex Spaces();
+    private static partial Regex WhitespacePattern();
 }

@@ -9,11 +9,14 @@ internal static class TestInput
     public const string FileName = ".nuke/parameters.mine.json";
 
     /// <summary>The <c>Build</c> class of the compiled build.</summary>
-    public static Type Program { get; } =
+    public static Type BuildType { get; } =
         Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll")).GetType("Build")!;
 
     public static BuildShape Build { get; } =
-        (BuildShape)Program.BaseType!.Assembly.GetType("Quorum.Build.Engine.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [Program])!;
+        (BuildShape)BuildType.BaseType!.Assembly
+            .GetType("Quorum.Build.Engine.BuildMembers")!
+            .GetMethod("ShapeOf")!
+            .Invoke(null, [BuildType])!;
 
     /// <param name="variables">Environment variables as NAME=VALUE, joined by |.</param>
     /// <param name="profileJson">The contents of a profile file. If specified, that profile is selected.</param>

@@ -22,9 +22,9 @@ public sealed class BackgroundLoadTests
 
     private static readonly Hooks HidesProgress = new() { WorkDone = _ => [] };
 
-    private static readonly Dictionary<string, (string Breaks, Hooks Bug)> Bugs = new()
+    private static readonly Dictionary<string, (string Invariant, Hooks Bug)> Bugs = new()
     {
-        ["a copy that moves into the set counts as outside"] = ("copy-outside-set", Copies(copy => copy with { Target = copy.Slot })),
+        ["a copy that moves into the set counts as outside"] = ("copy-outside-set", AlterCopies(copy => copy with { Target = copy.Slot })),
         ["a recovering copy counts as started"] = ("recovered-first", RecoveringIsStarted),
         ["a snapshot needs no primary"] = ("snapshot", AlterView(observed => observed with { Unsaved = new HashSet<(string, int)>() })),
         ["the target of a downsample may be stopped"] = ("copy-outside-set", AlterView(WithoutDownsamples)),
@@ -158,7 +158,7 @@ public sealed class BackgroundLoadTests
     [InlineData(true, "POST reroute cancel [large][0]")]
     public void Rollover_OntoAStoppingNodeThatSendsTwoLongMoves_GetsItsReplicaBeforeTheExit(bool cancels, string? refusedCall = null)
     {
-        const string only = "index.routing.allocation.require._name", canary = "es-a1";
+        const string requiredNodeSetting = "index.routing.allocation.require._name", canary = "es-a1";
         var roll = new ModelRoll(ModelRoll.Cluster(perZone: 1));
         var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
         search.PutSettings(state.Master!, Setting("cluster.routing.rebalance.enable", "none"));
@@ -179,8 +179,9 @@ public sealed class BackgroundLoadTests
 
         Models.Elasticsearch.IndexState Create(string name, int shards, long bytes)
         {
-            var index = search.CreateIndex(state.Master!, name, shards, 1, new Dictionary<string, string> { [only] = canary }, bytes)!;
-            search.PutIndexSettings(state.Master!, index, new Dictionary<string, string?> { [only] = null });
+            var index = search.CreateIndex(
+                state.Master!, name, shards, 1, new Dictionary<string, string> { [requiredNodeSetting] = canary }, bytes)!;
+            search.PutIndexSettings(state.Master!, index, new Dictionary<string, string?> { [requiredNodeSetting] = null });
             return index;
         }
     }
@@ -209,7 +210,7 @@ public sealed class BackgroundLoadTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Drain_OfOneCopyLongerThanEveryBudget_Finishes()
     {
-        var scenario = ReshapingGenerator.CreateScenario(1, ReshapingGenerator.Six, ReshapingGenerator.Three) with
+        var scenario = ReshapingGenerator.CreateScenario(1, ReshapingGenerator.SixSlots, ReshapingGenerator.ThreeSlots) with
         {
             Weather = new(Moves: 0, 0, 0, SlowestBytesPerSecond: 1 << 11),
         };
@@ -251,7 +252,7 @@ public sealed class BackgroundLoadTests
 
     private static Hooks AlterView(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
 
-    private static Hooks Copies(Func<CopyView, CopyView> change) => AlterView(observed => WithCopies(observed, change));
+    private static Hooks AlterCopies(Func<CopyView, CopyView> change) => AlterView(observed => WithCopies(observed, change));
 
     private static ClusterSnapshot WithCopies(ClusterSnapshot observed, Func<CopyView, CopyView> change) => observed with
     {

@@ -20,7 +20,7 @@ public sealed class CancelTests
     [InlineData(DecisionKind.Prepare, 0)]
     [InlineData(DecisionKind.Stop, 1)]
     [InlineData(DecisionKind.Start, 1)]
-    public void Roll_CancelledAfterAStep_KeepsOnlyTheRecordsOfNodesThatAreDown(DecisionKind step, int records)
+    public void Roll_CancelledAfterAStep_KeepsOnlyTheRecordsOfNodesThatAreDown(DecisionKind step, int shutdownCount)
     {
         Assert.Throws<RollCancelledException>(() => _roll.Run(_roll.World.Goal(2), prepare: runner => runner.Hooks = new()
         {
@@ -30,7 +30,7 @@ public sealed class CancelTests
             }),
         }));
 
-        Assert.Equal(records, Model.Cluster!.Shutdowns.Count);
+        Assert.Equal(shutdownCount, Model.Cluster!.Shutdowns.Count);
     }
 
     [Fact]
@@ -48,7 +48,8 @@ public sealed class CancelTests
     [InlineData(1000, true, 2)]
     [InlineData(110, true, 0)]
     [InlineData(1000, false, 0)]
-    public void MovesOfBothCopies_BesideAMissingReplica_AreCancelledOnlyIfLongAndInItsWay(long mebibytes, bool canAllocate, int cancels)
+    public void MovesOfBothCopies_BesideAMissingReplica_AreCancelledOnlyIfLongAndInItsWay(
+        long mebibytes, bool canAllocate, int expectedCancels)
     {
         Model.PutSettings(Master, Setting("cluster.routing.rebalance.enable", "none"));
         var large = CreateOnFirstSlot("large", mebibytes << 20);
@@ -64,7 +65,7 @@ public sealed class CancelTests
 
         _roll.Run(_roll.World.Goal(2), ModelRoll.Quick with { RollBudget = TimeSpan.FromSeconds(90) });
 
-        Assert.Equal(cancels, CancelCount);
+        Assert.Equal(expectedCancels, CancelCount);
     }
 
     private IndexState CreateOnFirstSlot(string name, long bytes) =>

@@ -15,11 +15,12 @@ internal static class PlantedReshapingBugs
             Health = HealthStatus.Green,
             Shards = observed.Shards.RemoveAll(shard => shard.Started.IsEmpty),
         })),
-        ("take masters for data nodes", "no-vote", Services((service, _) => service with { Roles = service.Roles & ~SlotRoles.Master })),
+        ("take masters for data nodes", "no-vote", AlterServices(
+            (service, _) => service with { Roles = service.Roles & ~SlotRoles.Master })),
         ("take declared masters for real ones", "three-voters", new Hooks
         {
-            Ecs = Services(AsDeclared).Ecs,
-            Cluster = (observed, goal) => observed with { Nodes = [.. observed.Nodes.Zip(goal.Slots, AsDeclared)] },
+            Ecs = AlterServices(WithDeclaredRoles).Ecs,
+            Cluster = (observed, goal) => observed with { Nodes = [.. observed.Nodes.Zip(goal.Slots, WithDeclaredRoles)] },
         }),
         ("exclude the next master at once", "one-master", AlterView(observed => observed with
         {
@@ -38,24 +39,25 @@ internal static class PlantedReshapingBugs
         ("ignore sizes", "refused-first", AlterShards(shard => shard with { Bytes = 0 })),
         ("ignore tiers", "refused-first", AlterShards(shard => shard with { Tiers = [] })),
         ("ignore replicas", "refused-first", AlterShards(shard => shard with { LeastCopies = 1 })),
-        ("take stopped for removed", "one-outcome", Services((service, slot) =>
+        ("take stopped for removed", "one-outcome", AlterServices((service, slot) =>
             slot.Target is null && service is { Desired: 0, LiveTasks: 0 } ? SlotService.Absent : service)),
         ("ignore the load balancer", "drained", new Hooks { Policy = policy => policy with { BalancerDrain = TimeSpan.Zero } }),
         ("ignore the lock", "fenced", new Hooks { Lock = answer => answer with { Held = true } }),
         ("skip the write proof", "proof", new Hooks { Proof = _ => Task.CompletedTask }),
     ];
 
-    private static NodeView? AsDeclared(NodeView? node, RollSlot slot) => node is null ? null : node with { Roles = slot.Roles };
+    private static NodeView? WithDeclaredRoles(NodeView? node, RollSlot slot) => node is null ? null : node with { Roles = slot.Roles };
 
-    private static SlotService AsDeclared(SlotService service, RollSlot slot) => slot.Target is { } target && service.Task is { } task
-        ? service with { TaskDefinition = target, Task = task with { TaskDefinition = target, Digest = "" } }
-        : service;
+    private static SlotService WithDeclaredRoles(SlotService service, RollSlot slot) =>
+        slot.Target is { } target && service.Task is { } task
+            ? service with { TaskDefinition = target, Task = task with { TaskDefinition = target, Digest = "" } }
+            : service;
 
     private static Hooks AlterView(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
 
     private static Hooks AlterShards(Func<ShardView, ShardView> change) =>
         AlterView(observed => observed with { Shards = [.. observed.Shards.Select(change)] });
 
-    private static Hooks Services(Func<SlotService, RollSlot, SlotService> change) =>
+    private static Hooks AlterServices(Func<SlotService, RollSlot, SlotService> change) =>
         new() { Ecs = (seen, goal) => seen with { Slots = [.. seen.Slots.Zip(goal.Slots, change)] } };
 }

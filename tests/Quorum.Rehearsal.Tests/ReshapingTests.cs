@@ -10,11 +10,11 @@ public sealed class ReshapingTests
 
     private static readonly Dictionary<string, Scenario> Transitions = new()
     {
-        ["fewer slots"] = CreateScenario(1, Six, Three),
-        ["masters and tiers of their own"] = CreateScenario(1, Three, Tiered),
-        ["dedicated masters go"] = CreateScenario(1, DedicatedMasters, Three) with { SettingMode = true },
-        ["dedicated masters come"] = CreateScenario(1, Three, DedicatedMasters),
-        ["masters give up their data"] = CreateScenario(1, Six, MastersInPlace),
+        ["fewer slots"] = CreateScenario(1, SixSlots, ThreeSlots),
+        ["masters and tiers of their own"] = CreateScenario(1, ThreeSlots, Tiered),
+        ["dedicated masters go"] = CreateScenario(1, DedicatedMasters, ThreeSlots) with { SettingMode = true },
+        ["dedicated masters come"] = CreateScenario(1, ThreeSlots, DedicatedMasters),
+        ["masters give up their data"] = CreateScenario(1, SixSlots, MastersInPlace),
     };
 
     public static TheoryData<string> TransitionNames => [.. Transitions.Keys];
@@ -27,7 +27,7 @@ public sealed class ReshapingTests
         var faultyHooks = new Hooks { Cluster = (observed, _) => observed with { Shrinking = [] } };
 
         var failures = from seed in Enumerable.Range(1, 8)
-                       let scenario = CreateScenario((ulong)seed, Six, Three)
+                       let scenario = CreateScenario((ulong)seed, SixSlots, ThreeSlots)
                        let shrinking = scenario with { Reshaping = scenario.Reshaping! with { Shrinks = 3 } }
                        select Rehearse.Run(shrinking, trace: false, runner => runner.Hooks = faultyHooks).Failure;
 
@@ -41,7 +41,7 @@ public sealed class ReshapingTests
     {
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            var scenario = CreateScenario(seed, Six, Three);
+            var scenario = CreateScenario(seed, SixSlots, ThreeSlots);
             var plan = scenario.Reshaping! with { Shrinks = shrinks, HasTeamFilter = hasFilter };
 
             var result = Rehearse.Run(scenario with { Reshaping = plan });
@@ -128,7 +128,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Drain_IndexMayNotMove_HaltsWithTheReasonAndResumesWhenItMay()
     {
-        var scenario = CreateScenario(1, Three, Renamed);
+        var scenario = CreateScenario(1, ThreeSlots, Renamed);
 
         var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { IsPinned = true } }, trace: true);
 
@@ -140,7 +140,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Reshaping_LeavingMasterIsDeadForGood_ArrivesWithoutIt()
     {
-        var scenario = CreateScenario(1, Three, Tiered);
+        var scenario = CreateScenario(1, ThreeSlots, Tiered);
         var deadSlotIndex = scenario.Slots.Select(slot => slot.Name).ToList().IndexOf("es-b-1");
 
         var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { DeadSlot = deadSlotIndex } });
@@ -151,7 +151,7 @@ public sealed class ReshapingTests
     [Fact]
     public void ChangeOfRoles_RevisionDoesNotStart_HaltsUntilThePreviousRolesAreDeclared()
     {
-        var scenario = CreateScenario(1, MastersInPlace, Six) with { Change = ChangeKind.BrokenConfiguration };
+        var scenario = CreateScenario(1, MastersInPlace, SixSlots) with { Change = ChangeKind.BrokenConfiguration };
 
         var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { TakenBackAt = 400 } });
 
@@ -171,7 +171,7 @@ public sealed class ReshapingTests
             },
         };
 
-        var result = Rehearse.Run(CreateScenario(1, Six, Six), trace: false, runner => runner.Hooks = countingHooks);
+        var result = Rehearse.Run(CreateScenario(1, SixSlots, SixSlots), trace: false, runner => runner.Hooks = countingHooks);
 
         // A roll reads the cluster once to decide what to do, and once to check for leftover settings.
         Assert.Equal((RehearsalEnd.Completed, 0), (result.End, result.Stops));

@@ -82,19 +82,20 @@ internal sealed class ApiModel(JsonNode model)
             ("structure", JsonObject members) => (checkRequired ? Texts(shape["required"]) : [])
                 .Except(members.Select(each => each.Key), StringComparer.OrdinalIgnoreCase).Select(name => $"{path}.{name} is required")
                 .Concat(members.SelectMany(each => Problems(Member(shape, each.Key), each.Value!, $"{path}.{each.Key}", checkRequired))),
-            ("list", JsonArray items) => Range(items.Count, "a count of").Concat(items.SelectMany(item => ChildProblems("member", item!))),
-            ("map", JsonObject pairs) => Range(pairs.Count, "a count of")
+            ("list", JsonArray items) => RangeProblems(items.Count, "a count of")
+                .Concat(items.SelectMany(item => ChildProblems("member", item!))),
+            ("map", JsonObject pairs) => RangeProblems(pairs.Count, "a count of")
                 .Concat(pairs.SelectMany(pair => ChildProblems("key", pair.Key).Concat(ChildProblems("value", pair.Value!)))),
-            ("string", JsonValue) => Range($"{value}".Length, "a length of").Concat(TextProblems(shape, $"{value}", path)),
+            ("string", JsonValue) => RangeProblems($"{value}".Length, "a length of").Concat(TextProblems(shape, $"{value}", path)),
             ("integer" or "long" or "double" or "timestamp", _) when value.GetValueKind() == JsonValueKind.Number =>
-                Range(double.Parse($"{value}", CultureInfo.InvariantCulture), "the value"),
+                RangeProblems(double.Parse($"{value}", CultureInfo.InvariantCulture), "the value"),
             ("boolean", _) when $"{value}" is "true" or "false" => [],
             var (type, _) => [$"{path} is no {type}"],
         };
 
         IEnumerable<string> ChildProblems(string part, JsonNode inner) => Problems(Shape(shape[part]), inner, path, checkRequired);
 
-        IEnumerable<string> Range(double number, string label) => number < (double?)shape["min"] || number > (double?)shape["max"]
+        IEnumerable<string> RangeProblems(double number, string label) => number < (double?)shape["min"] || number > (double?)shape["max"]
             ? [$"{path} has {label} {number}, outside {shape["min"]}..{shape["max"]}"]
             : [];
     }

@@ -16,6 +16,6 @@ internal static class SampleSeed
         ? ulong.Parse(text, CultureInfo.InvariantCulture) % int.MaxValue
         : DefaultSeed;
 
-    /// <summary>Returns whether the case at this position is in the sample. The seed selects one in every <c>turns</c> cases.</summary>
+    /// <summary>Returns whether the case at this position is in the sample. The seed selects one in every <c>period</c> cases.</summary>
     public static bool IsSampled(int position, int period) => position % period == (int)(Value % (ulong)period);
 }

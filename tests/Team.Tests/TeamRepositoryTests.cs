@@ -144,10 +144,11 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
     private async Task CreateCompanyAsync()
     {
         var sources = await workstation.RunAsync("company", "git init -q && dotnet nuget list source");
-        var mapped = Regex.Matches(sources, @"\d+\. +(.+) \[").Select(name => name.Groups[1].Value)
+        var sourceMappings = Regex.Matches(sources, @"\d+\. +(.+) \[").Select(name => name.Groups[1].Value)
             .Select(name => $"""<packageSource key="{name}"><package pattern="*" /></packageSource>""");
         workstation.Write(
-            "company/nuget.config", $"<configuration><packageSourceMapping>{string.Concat(mapped)}</packageSourceMapping></configuration>");
+            "company/nuget.config",
+            $"<configuration><packageSourceMapping>{string.Concat(sourceMappings)}</packageSourceMapping></configuration>");
         workstation.Write("company/.gitignore", "*.nupkg\n**/packages/*\nbuild/\n");
         workstation.Write("company/Directory.Build.targets", """<Project><Import Project="only-for-the-shop.targets" /></Project>""");
         workstation.Write("company/Directory.Packages.props", """

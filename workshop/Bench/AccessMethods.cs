@@ -20,9 +20,12 @@ internal static partial class AccessMethods
         AccessMethod[] methods =
         [
             new("direct", "direct", "none", 0, null),
-            new("`ssm` with a tunnel", "ssm", plugin, 0, new(Unchanged: 0, Roll: 0, Time: 1.2, Writes: 0.9, Drill: 0)),
-            new("`ssm` by RunCommand", "ssm", "none", 0, new(Unchanged: 20, Roll: 150, Time: 2, Writes: 0.5, Drill: 20)),
-            new("`ssm` by RunCommand, 1.5 s per call", "ssm", "none", 1500, new(Unchanged: 20, Roll: 150, Time: 2, Writes: 0.5, Drill: 20)),
+            new("`ssm` with a tunnel", "ssm", plugin, 0,
+                new(UnchangedCommands: 0, RollCommands: 0, TimeRatio: 1.2, WriteRatio: 0.9, DrillCommands: 0)),
+            new("`ssm` by RunCommand", "ssm", "none", 0,
+                new(UnchangedCommands: 20, RollCommands: 150, TimeRatio: 2, WriteRatio: 0.5, DrillCommands: 20)),
+            new("`ssm` by RunCommand, 1.5 s per call", "ssm", "none", 1500,
+                new(UnchangedCommands: 20, RollCommands: 150, TimeRatio: 2, WriteRatio: 0.5, DrillCommands: 20)),
         ];
         await using var sandbox = new Sandbox(bench.Root, "simulated");
         await sandbox.BuildAsync("Deploy");
@@ -38,8 +41,8 @@ internal static partial class AccessMethods
                 continue;
             }
             File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# {method.Name}\n");
-            var roll = await CountAsync(sandbox, method, "Deploy");
-            var (seconds, writes) = (sandbox.Seconds("RollService"), Writes(roll.Said));
+            var roll = await CountCommandsAsync(sandbox, method, "Deploy");
+            var (seconds, writes) = (sandbox.Seconds("RollService"), AcknowledgedWrites(roll.Output));
             if (method.Targets is null)
             {
                 direct = (seconds, writes);
@@ -47,23 +50,24 @@ internal static partial class AccessMethods
                 continue;
             }
             var label = $"roll time relative to direct (this roll took {seconds:0.0} s)";
-            bench.Add(new(heading, label, "×", [seconds / direct.Seconds]) { Aim = method.Targets.Time });
+            bench.Add(new(heading, label, "×", [seconds / direct.Seconds]) { Aim = method.Targets.TimeRatio });
             bench.Add(new(heading, "writes relative to direct", "×", [writes / direct.Writes])
             {
-                Aim = method.Targets.Writes,
+                Aim = method.Targets.WriteRatio,
                 MoreIsBetter = true,
             });
-            bench.Add(new(heading, "commands, roll", "", [roll.Commands]) { Aim = method.Targets.Roll });
+            bench.Add(new(heading, "commands, roll", "", [roll.Commands]) { Aim = method.Targets.RollCommands });
             // The number of SSM commands for an unchanged Deploy or a RestoreDrill does not depend on the latency.
             if (method.DelayMilliseconds > 0) continue;
-            var unchanged = await CountAsync(sandbox, method, "Deploy");
-            var drill = await CountAsync(sandbox, method, "RestoreDrill", "--drill-index", "books");
-            bench.Add(new(heading, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = method.Targets.Unchanged });
-            bench.Add(new(heading, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = method.Targets.Drill });
+            var unchanged = await CountCommandsAsync(sandbox, method, "Deploy");
+            var drill = await CountCommandsAsync(sandbox, method, "RestoreDrill", "--drill-index", "books");
+            bench.Add(new(heading, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = method.Targets.UnchangedCommands });
+            bench.Add(new(heading, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = method.Targets.DrillCommands });
         }
     }
 
-    private static async Task<(double Commands, string Said)> CountAsync(Sandbox sandbox, AccessMethod method, params string[] arguments)
+    private static async Task<(double Commands, string Output)> CountCommandsAsync(
+        Sandbox sandbox, AccessMethod method, params string[] arguments)
     {
         using var context = sandbox.Context();
         using var http = new LocalAccessKey(context.Settings.LocalKeyFile).Client();
@@ -77,7 +81,7 @@ internal static partial class AccessMethods
         return (commands.Sum(call => (int)call!["count"]!), output);
     }
 
-    private static double Writes(string output) => AcknowledgedPattern().Match(output) is { Success: true } writes
+    private static double AcknowledgedWrites(string output) => AcknowledgedPattern().Match(output) is { Success: true } writes
         ? double.Parse(writes.Groups[1].Value, CultureInfo.InvariantCulture)
         : throw new StageException("The roll did not report its number of acknowledged writes.", "set WriteProbe to true");
 
@@ -96,6 +100,6 @@ internal static partial class AccessMethods
     /// <param name="Targets">The performance targets, or null for the baseline access method.</param>
     private sealed record AccessMethod(string Name, string Access, string Plugin, int DelayMilliseconds, Targets? Targets);
 
-    /// <param name="Writes">The target number of writes, as a fraction of the writes with direct access.</param>
-    private sealed record Targets(int Unchanged, int Roll, double Time, double Writes, int Drill);
+    /// <param name="WriteRatio">The target number of writes, as a fraction of the writes with direct access.</param>
+    private sealed record Targets(int UnchangedCommands, int RollCommands, double TimeRatio, double WriteRatio, int DrillCommands);
 }

@@ -6,7 +6,7 @@ namespace Quorum.Bench;
 /// </summary>
 internal static class ContextMemory
 {
-    private const string Heading = "Peak memory for 200 MB of files", Built = "with an engine";
+    private const string Heading = "Peak memory for 200 MB of files", WithEngineLabel = "with an engine";
     private const int Megabytes = 200, TargetMegabytes = 200;
 
     public static async Task RunAsync(Measurements bench)
@@ -20,19 +20,23 @@ internal static class ContextMemory
         var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
         if (image is null)
         {
-            bench.Add(new(Heading, Built, "MB", []) { Aim = TargetMegabytes, Skipped = whyNot });
+            bench.Add(new(Heading, WithEngineLabel, "MB", []) { Aim = TargetMegabytes, Skipped = whyNot });
             return;
         }
         var repository = $"quorum-bench/context-{Environment.ProcessId}";
         await using var sandbox = new Sandbox(bench.Root, "containers", [.. image.Options, "--repository-name", repository]);
         try
         {
-            var ours = await PeakAsync(sandbox, "BuildImage");
+            var quorumPeak = await PeakAsync(sandbox, "BuildImage");
             var context = await sandbox.CopyContextAsync();
             var docker = await Attempt.MeasureAsync(() => sandbox.Shell.PeakMegabytesAsync(
                 "docker", "build", "-q", "-t", repository, "--build-arg", $"BASE_IMAGE={image.Name}",
                 "--build-arg", $"ELASTICSEARCH_VERSION={image.Version}", context));
-            bench.Add(new(Heading, Built, "MB", [ours], "`docker build`", docker.Values) { Aim = TargetMegabytes, Skipped = docker.Error });
+            bench.Add(new(Heading, WithEngineLabel, "MB", [quorumPeak], "`docker build`", docker.Values)
+            {
+                Aim = TargetMegabytes,
+                Skipped = docker.Error
+            });
         }
         finally
         {

@@ -22,7 +22,7 @@ internal static class LargeCluster
         using var context = sandbox.Context();
         var cluster = await context.ReadClusterAsync(default);
         var login = await cluster.LoginAsync(ClusterUse.Admin, default);
-        var meter = new Meter(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
+        var meter = new TrafficMeter(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
         using var http = new HttpClient(meter) { Timeout = Timeout.InfiniteTimeSpan };
         var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenTimeout });
         await FillAsync(client);
@@ -55,7 +55,7 @@ internal static class LargeCluster
         AddDecision("decision: the largest set in a zone", SlotsPerZone - 1);
 
         void AddDecision(string label, int setSize) =>
-            bench.Add(new(Heading, label, "ms", [.. Enumerable.Range(0, bench.Runs).Select(_ => Decide(afterCanary, goal, setSize))])
+            bench.Add(new(Heading, label, "ms", [.. Enumerable.Range(0, bench.Runs).Select(_ => TimeDecision(afterCanary, goal, setSize))])
             {
                 Aim = TargetMilliseconds,
             });
@@ -71,7 +71,7 @@ internal static class LargeCluster
             throw new StageException($"The cluster was not green after {GreenTimeout.TotalMinutes} minutes.", "");
     }
 
-    private static double Decide(Observation observed, Goal goal, int setSize)
+    private static double TimeDecision(Observation observed, Goal goal, int setSize)
     {
         var (policy, watch) = (Policy.Default with { MaxSetSize = setSize }, Stopwatch.StartNew());
         var decision = Decider.Decide(observed, goal, policy);
@@ -81,7 +81,7 @@ internal static class LargeCluster
             : throw new StageException($"The roll did not choose a set of {setSize} slots: {decision.Explain(observed, goal, policy)}", "");
     }
 
-    private sealed class Meter(HttpMessageHandler inner) : DelegatingHandler(inner)
+    private sealed class TrafficMeter(HttpMessageHandler inner) : DelegatingHandler(inner)
     {
         private long _bytes;
 

@@ -39,7 +39,7 @@ internal sealed record Measurements(string Root, int Runs)
         var page = Path.Combine(Root, "workshop", "Bench", "results.md");
         var table = new PublishedTable(File.ReadAllText(page));
         // If the table keeps rows from an earlier run, the new rows are labelled with their own date.
-        var isComplete = !table.Lines.Select(point => point.Key)
+        var isComplete = !table.Lines.Select(benchmark => benchmark.Key)
             .Intersect(AllBenchmarks.All.Keys)
             .Except(Rows.Select(row => row.Name))
             .Any();
@@ -80,7 +80,7 @@ internal sealed record Measurements(string Root, int Runs)
     private string Markdown()
     {
         var text = new StringBuilder($"{Caption()}\n\n{Row.Header}\n");
-        foreach (var line in Lines("").SelectMany(point => point)) text.Append(line).Append('\n');
+        foreach (var line in Lines("").SelectMany(benchmark => benchmark)) text.Append(line).Append('\n');
         foreach (var (title, lines) in Texts) text.Append($"\n### {title}\n\n```\n{lines}\n```\n");
         return text.ToString();
     }

@@ -26,7 +26,7 @@ internal static class Moves
 
         await CompareAsync("1,000,000 documents", await move.MoveLargeIndexAsync(), targetRatio: null);
         await CompareAsync("300 indices, one changed", await move.MoveDailyIndicesAsync(), TargetRatio);
-        bench.Texts["What the moves printed"] = lab.Printed;
+        bench.Texts["What the moves printed"] = lab.Transcript;
 
         async Task CompareAsync(string label, MoveTimes quorumTimes, double? targetRatio)
         {
@@ -36,8 +36,8 @@ internal static class Moves
             var full = await manual.RestoreEverythingAsync();
             await manual.CleanUpAsync();
 
-            bench.Add(new(Heading, label, "s", [quorumTimes.Pause], "incremental restore", [incremental]));
-            bench.Add(new(Heading, label, "s", [quorumTimes.Pause], "full restore", [full]) { Aim = targetRatio * full });
+            bench.Add(new(Heading, label, "s", [quorumTimes.PauseSeconds], "incremental restore", [incremental]));
+            bench.Add(new(Heading, label, "s", [quorumTimes.PauseSeconds], "full restore", [full]) { Aim = targetRatio * full });
         }
     }
 }

@@ -16,17 +16,17 @@ internal sealed class Pushes(Measurements bench, string host)
     private const string Heading = "500 MB in 5 layers", SecondEngineVariable = "QUORUM_CONTAINERD_HOST";
     private const int Layers = 5, LayerMegabytes = 100;
 
-    private static readonly string Local = $"quorum-bench/push-{Environment.ProcessId}";
-    private static readonly (string Tag, string What)[] Images = [("first", "first push"), ("next", "with one new layer")];
+    private static readonly string LocalRepository = $"quorum-bench/push-{Environment.ProcessId}";
+    private static readonly (string Tag, string Label)[] Images = [("first", "first push"), ("next", "with one new layer")];
 
     private readonly Shell _shell = bench.Shell.With("DOCKER_HOST", host);
-    private readonly List<string> _imagesToRemove = [.. Images.Select(image => $"{Local}:{image.Tag}")];
+    private readonly List<string> _imagesToRemove = [.. Images.Select(image => $"{LocalRepository}:{image.Tag}")];
 
     public static async Task RunAsync(Measurements bench)
     {
         if (await bench.Shell.WhyNotAsync("docker", "version") is not null)
         {
-            bench.Add(new(Heading, Images[0].What, "s", []) { Skipped = "no Docker engine answers" });
+            bench.Add(new(Heading, Images[0].Label, "s", []) { Skipped = "no Docker engine answers" });
             return;
         }
         var defaultHost = await bench.Shell.RunAsync("docker", "context", "inspect", "--format", "{{.Endpoints.docker.Host}}");
@@ -65,7 +65,7 @@ internal sealed class Pushes(Measurements bench, string host)
     private async Task BuildAsync()
     {
         await BuildAsync(Images[0].Tag, "scratch", Layers, LayerMegabytes);
-        await BuildAsync(Images[1].Tag, $"{Local}:{Images[0].Tag}", layers: 1, megabytes: 0);
+        await BuildAsync(Images[1].Tag, $"{LocalRepository}:{Images[0].Tag}", layers: 1, megabytes: 0);
     }
 
     private async Task BuildAsync(string tag, string baseImage, int layers, int megabytes)
@@ -75,7 +75,7 @@ internal sealed class Pushes(Measurements bench, string host)
         foreach (var file in files) RandomFiles.Write(folder[file], megabytes);
         File.WriteAllLines(folder["Dockerfile"], [$"FROM {baseImage}", .. files.Select(file => $"COPY {file} /")]);
         // Use Docker's classic builder, as BuildImage does.
-        await _shell.With("DOCKER_BUILDKIT", "0").RunAsync("docker", "build", "-q", "-t", $"{Local}:{tag}", folder.Root);
+        await _shell.With("DOCKER_BUILDKIT", "0").RunAsync("docker", "build", "-q", "-t", $"{LocalRepository}:{tag}", folder.Root);
     }
 
     private async Task<List<Attempt>> MeasureAsync(Func<Destination, string, Task> push)
@@ -90,7 +90,7 @@ internal sealed class Pushes(Measurements bench, string host)
         foreach (var (tag, _) in Images)
         {
             _imagesToRemove.Add($"{repository}:{tag}");
-            await _shell.RunAsync("docker", "tag", $"{Local}:{tag}", _imagesToRemove[^1]);
+            await _shell.RunAsync("docker", "tag", $"{LocalRepository}:{tag}", _imagesToRemove[^1]);
             // Flush earlier writes to disk so that they do not slow down the measured push.
             await _shell.RunAsync("sync");
             pushes.Add(await Attempt.MeasureAsync(() => Measurements.SecondsAsync(() => push(target, tag))));
@@ -102,7 +102,7 @@ internal sealed class Pushes(Measurements bench, string host)
     {
         using var engine = await new EngineFinder(host).DockerAsync(default);
         await new ImagePusher(engine, target.Login, SystemClock.Instance)
-            .PushAsync($"{Local}:{tag}", target.Repository, tag, new SynchronousProgress<StageProgress>(_ => { }), default);
+            .PushAsync($"{LocalRepository}:{tag}", target.Repository, tag, new SynchronousProgress<StageProgress>(_ => { }), default);
     }
 
     private Task PushWithDockerAsync(Destination target, string tag) =>
@@ -110,7 +110,7 @@ internal sealed class Pushes(Measurements bench, string host)
 
     private Task PushWithSkopeoAsync(Destination target, string tag) => _shell.RunAsync(
         "skopeo", "--insecure-policy", "copy", "-q", "--src-daemon-host", host, "--dest-tls-verify=false", "--authfile", target.LoginFile,
-        $"docker-daemon:{Local}:{tag}", $"docker://{target.Repository}:{tag}");
+        $"docker-daemon:{LocalRepository}:{tag}", $"docker://{target.Repository}:{tag}");
 
     private sealed record Destination(string Repository, RegistryLogin Login, string Folder)
     {

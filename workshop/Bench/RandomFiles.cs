@@ -5,7 +5,7 @@ namespace Quorum.Bench;
 /// </summary>
 internal static class RandomFiles
 {
-    private const int Megabyte = 1_000_000, Piece = 1000;
+    private const int Megabyte = 1_000_000, ChunkBytes = 1000;
 
     public static void Write(string path, int megabytes)
     {
@@ -13,7 +13,7 @@ internal static class RandomFiles
         var block = new byte[Megabyte];
         for (var written = 0; written < megabytes; written++)
         {
-            for (var start = 0; start < Megabyte; start += 2 * Piece) Random.Shared.NextBytes(block.AsSpan(start, Piece));
+            for (var start = 0; start < Megabyte; start += 2 * ChunkBytes) Random.Shared.NextBytes(block.AsSpan(start, ChunkBytes));
             file.Write(block);
         }
     }

@@ -3,7 +3,7 @@ namespace Quorum.Bench;
 /// <summary>Compares a roll with two scripted ways to restart a cluster, while clients use its load balancer.</summary>
 internal static class RestartLoops
 {
-    private const string Heading = "6 real nodes behind a load balancer", Duration = "restart of all nodes";
+    private const string Heading = "6 real nodes behind a load balancer", DurationLabel = "restart of all nodes";
 
     /// <summary>A load balancer needs some minutes before it checks a new target.</summary>
     private static readonly TimeSpan TargetRegistrationDelay = TimeSpan.FromMinutes(3);
@@ -13,7 +13,7 @@ internal static class RestartLoops
         var (sixNodes, skipReason) = await RollComparison.FindShapeAsync(bench.Shell);
         if (sixNodes is null)
         {
-            bench.Add(new(Heading, Duration, "s", []) { Skipped = skipReason });
+            bench.Add(new(Heading, DurationLabel, "s", []) { Skipped = skipReason });
             return;
         }
 
@@ -26,10 +26,10 @@ internal static class RestartLoops
         await CompareAsync("the loop", ScriptedRoll.CarelessAsync);
         await CompareAsync(RollComparison.ElasticsProcedure, ScriptedRoll.CarefulAsync);
 
-        async Task CompareAsync(string peer, Func<Lab, Task<Restarts>> restart)
+        async Task CompareAsync(string peer, Func<Lab, Task<RollMeasurement>> restart)
         {
             var script = await comparison.RunScriptAsync(restart);
-            bench.Add(new(Heading, Duration, "s", [roll.Seconds], peer, [script.Seconds]));
+            bench.Add(new(Heading, DurationLabel, "s", [roll.Seconds], peer, [script.Seconds]));
             bench.Add(new(Heading, "time with red health", "s", [roll.Proof.RedSeconds], peer, [script.Proof.RedSeconds]));
             bench.Add(new(Heading, "failed requests", "", [roll.Proof.AtEndpoint!.Failed], peer, [script.Proof.AtEndpoint!.Failed]));
         }

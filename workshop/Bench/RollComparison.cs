@@ -39,7 +39,7 @@ internal sealed class RollComparison(Lab lab)
     /// <summary>
     /// Times a roll from its first set of restarts. Starting the write proof is not timed, here or for a script.
     /// </summary>
-    public async Task<Restarts> RollAsync()
+    public async Task<RollMeasurement> RollAsync()
     {
         await UntilGreenAsync();
         lab.SetNodeSetting($"# roll: {++_rollCount}");
@@ -49,7 +49,7 @@ internal sealed class RollComparison(Lab lab)
         return new(RestartTimes.Of(run.Roll!.Steps, nodes.ToDictionary(node => node.Name, node => node.Started!.Value)), run.Proof!);
     }
 
-    public async Task<Restarts> RunScriptAsync(Func<Lab, Task<Restarts>> script)
+    public async Task<RollMeasurement> RunScriptAsync(Func<Lab, Task<RollMeasurement>> script)
     {
         await UntilGreenAsync();
         return await script(lab);
@@ -57,7 +57,7 @@ internal sealed class RollComparison(Lab lab)
 
     private async Task UntilGreenAsync()
     {
-        lab.Begin(RunLimit);
+        lab.BeginScenario(RunLimit);
         var health = await (await lab.ClientAsync()).WaitAsync(
             "wait_for_status=green&wait_for_no_relocating_shards=true", GreenTimeout, default);
         Require(!health.TimedOut, $"the cluster was not green within {GreenTimeout.TotalMinutes} minutes");

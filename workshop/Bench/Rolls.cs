@@ -5,55 +5,56 @@ namespace Quorum.Bench;
 /// </summary>
 internal static class Rolls
 {
-    private const string Point = "6 real nodes with security";
+    private const string Heading = "6 real nodes with security";
     private const string Peer = RollComparison.ElasticsProcedure;
-    private const string Faster = "times as fast, pair by pair";
-    private const double Aim = 1.1;
+    private const string SpeedupLabel = "times as fast, pair by pair";
+    private const double TargetSpeedup = 1.1;
 
     public static async Task RunAsync(Measurements bench)
     {
-        var (sixNodes, whyNot) = await RollComparison.FindShapeAsync(bench.Shell);
+        var (sixNodes, skipReason) = await RollComparison.FindShapeAsync(bench.Shell);
         if (sixNodes is null)
         {
-            bench.Add(new(Point, Faster, "×", []) { Aim = Aim, Skipped = whyNot });
+            bench.Add(new(Heading, SpeedupLabel, "×", []) { Aim = TargetSpeedup, Skipped = skipReason });
             return;
         }
 
         await using var lab = await Lab.OpenAsync(sixNodes, LabMode.Real);
-        var race = new RollComparison(lab);
-        bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()]));
+        var comparison = new RollComparison(lab);
+        bench.Add(new(Heading, "first `Deploy`", "s", [await comparison.DeployAsync()]));
 
-        List<Restarts> ours = [], theirs = [];
+        List<RollMeasurement> rolls = [], scriptRuns = [];
         for (var pair = 1; pair <= bench.Runs; pair++)
         {
             // The order alternates, so that a machine that gets faster or slower favours neither side.
             var isQuorumFirst = int.IsOddInteger(pair);
-            if (isQuorumFirst) ours.Add(await race.RollAsync());
-            theirs.Add(await race.RunScriptAsync(ScriptedRoll.CarefulAsync));
-            if (!isQuorumFirst) ours.Add(await race.RollAsync());
+            if (isQuorumFirst) rolls.Add(await comparison.RollAsync());
+            scriptRuns.Add(await comparison.RunScriptAsync(ScriptedRoll.CarefulAsync));
+            if (!isQuorumFirst) rolls.Add(await comparison.RollAsync());
 
-            Console.Error.WriteLine($"pair {pair} of {bench.Runs}: {ours[^1].Seconds:0} s against {theirs[^1].Seconds:0} s");
-            bench.Texts[$"Roll {pair}, then {Peer}, in seconds"] = $"{Timeline(ours[^1])}\n\n{Timeline(theirs[^1])}";
+            Console.Error.WriteLine($"pair {pair} of {bench.Runs}: {rolls[^1].Seconds:0} s against {scriptRuns[^1].Seconds:0} s");
+            bench.Texts[$"Roll {pair}, then {Peer}, in seconds"] = $"{Timeline(rolls[^1])}\n\n{Timeline(scriptRuns[^1])}";
         }
-        AddRows(bench, ours, theirs);
+        AddRows(bench, rolls, scriptRuns);
     }
 
-    private static void AddRows(Measurements bench, List<Restarts> ours, List<Restarts> theirs)
+    private static void AddRows(Measurements bench, List<RollMeasurement> rolls, List<RollMeasurement> scriptRuns)
     {
-        var ratios = ours.Zip(theirs, (roll, script) => script.Seconds / roll.Seconds);
-        bench.Add(new(Point, "a roll", "s", ours.ConvertAll(run => run.Seconds), Peer, theirs.ConvertAll(run => run.Seconds)));
-        bench.Add(new(Point, Faster, "×", [.. ratios]) { Aim = Aim, MoreIsBetter = true });
-        bench.Add(new(Point, "total time with red health", "s", [Red(ours)], Peer, [Red(theirs)]) { Aim = 0 });
+        var ratios = rolls.Zip(scriptRuns, (roll, script) => script.Seconds / roll.Seconds);
+        bench.Add(new(Heading, "a roll", "s", rolls.ConvertAll(run => run.Seconds), Peer, scriptRuns.ConvertAll(run => run.Seconds)));
+        bench.Add(new(Heading, SpeedupLabel, "×", [.. ratios]) { Aim = TargetSpeedup, MoreIsBetter = true });
+        bench.Add(new(Heading, "total time with red health", "s", [RedSeconds(rolls)], Peer, [RedSeconds(scriptRuns)]) { Aim = 0 });
         string[] parts = ["mean: drain", "mean: stop", "mean: start", "mean: join", "mean: recovery", "mean: the rest"];
         foreach (var (index, part) in parts.Index())
-            bench.Add(new(Point, part, "s", [Mean(ours, index)], Peer, [Mean(theirs, index)]));
+            bench.Add(new(Heading, part, "s", [MeanPhaseSeconds(rolls, index)], Peer, [MeanPhaseSeconds(scriptRuns, index)]));
     }
 
-    private static double Red(List<Restarts> runs) => runs.Sum(run => run.Proof.RedSeconds);
+    private static double RedSeconds(List<RollMeasurement> runs) => runs.Sum(run => run.Proof.RedSeconds);
 
-    private static double Mean(List<Restarts> runs, int part) => runs.Average(run => run.Sets.Sum(set => set.Seconds.ElementAt(part)));
+    private static double MeanPhaseSeconds(List<RollMeasurement> runs, int part) =>
+        runs.Average(run => run.Sets.Sum(set => set.Seconds.ElementAt(part)));
 
-    private static string Timeline(Restarts run) => string.Join('\n', [
+    private static string Timeline(RollMeasurement run) => string.Join('\n', [
         Line($"{run.Seconds:0.0} in all", RestartTimes.Phases),
         .. run.Sets.Select(set => Line(set.Slots, set.Seconds.Select(seconds => $"{seconds:0.0}"))),
         run.Proof.Seen,

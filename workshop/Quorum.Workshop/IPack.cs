@@ -53,8 +53,9 @@ public interface IPack : IStage
     {
         var outcome = StageOutcome.Changed(stage, summary, ("version", version));
         if (WorkflowSource.Of(RootDirectory).Warning is { } warning) outcome = outcome.With(StageOutcome.Warning, warning);
-        const string limit = "these packages have stand-ins for Pulumi and parts of the AWS SDK: they deploy to the embedded AWS only";
-        return Packages.HaveStandIns ? outcome.With(StageOutcome.Warning, limit) : outcome;
+        const string standInWarning =
+            "these packages have stand-ins for Pulumi and parts of the AWS SDK: they deploy to the embedded AWS only";
+        return Packages.HaveStandIns ? outcome.With(StageOutcome.Warning, standInWarning) : outcome;
     }
 
     private Version? ParsePackVersion() => PackVersion is null ? null

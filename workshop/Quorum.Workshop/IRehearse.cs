@@ -32,7 +32,7 @@ public interface IRehearse : IStage
     [Parameter("Rehearse: interrupts commands instead of simulating rolls: all, share, sample, or names such as rollback:7-after")]
     string? Interruptions => TryGetValue(() => Interruptions);
 
-    private bool ChoosesRolls => (Seeds ?? Seed ?? Replay) is not null || FromLive || Reshaping;
+    private bool HasRollOptions => (Seeds ?? Seed ?? Replay) is not null || FromLive || Reshaping;
 
     Target Rehearse => _ => _
         .Description("Simulates thousands of rolling restarts with random faults, and tests that commands resume after a crash")
@@ -41,7 +41,7 @@ public interface IRehearse : IStage
             var options = Options();
             if (Interruptions is not null)
             {
-                await InterruptAsync(Interruptions, run);
+                await RunInterruptionsAsync(Interruptions, run);
                 return;
             }
             if (FromLive)
@@ -51,19 +51,19 @@ public interface IRehearse : IStage
             }
             var report = await Session.ProgressAsync(progress => RehearsalRunner.RunAsync(options, progress, run.Cancellation));
             Console.WriteLine(string.Join(Environment.NewLine, (IEnumerable<string>)[.. report.Timeline, report.ToString()]));
-            if (report.Passed && !ChoosesRolls) await InterruptAsync("all", run);
+            if (report.Passed && !HasRollOptions) await RunInterruptionsAsync("all", run);
             if (report.Passed) return;
             Session.ExitCode = report.ExitCode;
             throw new StageException(
                 $"{report.Failures.Count} rehearsals failed.", "each FAILED line above shows the seed and the command to replay it");
         }));
 
-    private Task InterruptAsync(string choice, CommandRun run)
+    private Task RunInterruptionsAsync(string selection, CommandRun run)
     {
         var testRun = new TestRun(RootDirectory, ".Interruptions", WorkshopCommands.Say)
         {
             Project = TestRun.ScenarioProject,
-            Variables = { ["QUORUM_INTERRUPTIONS"] = choice },
+            Variables = { ["QUORUM_INTERRUPTIONS"] = selection },
             OnResult = situation => WorkshopCommands.Say($"{situation.Outcome} in {situation.Seconds:0} s: {situation.Name}"),
         };
         return Session.RunAndReportAsync(testRun, test => test.IsInterruptionTest, Testing.TestPart.Whole, run);
@@ -72,8 +72,8 @@ public interface IRehearse : IStage
     private RehearsalOptions Options()
     {
         var problems = new List<InputProblem>();
-        var seeds = (int)Math.Min(int.MaxValue, Number(nameof(Seeds), Seeds, DefaultSeeds));
-        var first = Number(nameof(Seed), Seed, 1);
+        var seeds = (int)Math.Min(int.MaxValue, ParseNumber(nameof(Seeds), Seeds, DefaultSeeds));
+        var first = ParseNumber(nameof(Seed), Seed, 1);
         if (Replay is { } file && !File.Exists(file))
             problems.Add(new(nameof(Replay), file, "expected a trace file that an earlier Rehearse wrote below artifacts/rehearsal"));
         if (Replay is not null && FromLive)
@@ -81,7 +81,7 @@ public interface IRehearse : IStage
         if (Reshaping && FromLive)
             problems.Add(new(
                 nameof(Reshaping), "true", "expected either --reshaping or --from-live: --reshaping generates its own clusters"));
-        if (Interruptions is not null && ChoosesRolls)
+        if (Interruptions is not null && HasRollOptions)
             problems.Add(new(
                 nameof(Interruptions), Interruptions, "cannot be combined with --seed, --seeds, --replay, --from-live or --reshaping"));
         if (problems.Count > 0) throw new InputException(problems);
@@ -92,12 +92,12 @@ public interface IRehearse : IStage
             Folder: Path.Combine(Session.Settings.ArtifactsFolder, "rehearsal"),
             Reshape: Reshaping);
 
-        ulong Number(string name, string? text, ulong otherwise)
+        ulong ParseNumber(string name, string? text, ulong defaultValue)
         {
-            if (text is null) return otherwise;
+            if (text is null) return defaultValue;
             if (ulong.TryParse(text, System.Globalization.NumberStyles.None, null, out var number) && number > 0) return number;
             problems.Add(new(name, text, "expected a whole number from 1, in digits"));
-            return otherwise;
+            return defaultValue;
         }
     }
 }

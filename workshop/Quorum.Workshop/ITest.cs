@@ -54,7 +54,7 @@ public interface ITest : IStage
         {
             Project = TestProject,
             RepeatsFailures = tiers is [Tier.Test] && TestName is null && part.Number == 1,
-            Precompiles = tiers is not [Tier.Test] && !part.IsAShare,
+            Precompiles = tiers is not [Tier.Test] && !part.IsCiSample,
         };
         return Session.RunAndReportAsync(run, IsChosen, part, command);
 

@@ -31,15 +31,15 @@ public interface ITestContainers : ITest
             var run = new TestRun(RootDirectory, ".Trials", WorkshopCommands.Say) { MaxConcurrency = 1, OnResult = rows.Add };
             choice.SetVariables(run.Variables);
 
-            var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.EndToEndName is not null);
-            choice.RequireKnown([.. trials.Select(each => each.Test.EndToEndName!)]);
-            var selected = trials.FindAll(each => choice.Selects(each.Test));
-            var leftOut = selected.FindAll(each => choice.SkipReason(each.Test) is not null);
-            foreach (var (_, test) in leftOut) Session.PrintLast($"{test.EndToEndName} did not run: {choice.SkipReason(test)}");
+            var endToEndTests = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.EndToEndName is not null);
+            choice.RequireKnown([.. endToEndTests.Select(each => each.Test.EndToEndName!)]);
+            var selected = endToEndTests.FindAll(each => choice.Selects(each.Test));
+            var skipped = selected.FindAll(each => choice.SkipReason(each.Test) is not null);
+            foreach (var (_, test) in skipped) Session.PrintLast($"{test.EndToEndName} did not run: {choice.SkipReason(test)}");
 
             // Only the tests that can run are divided, so that no part is empty.
-            var chosen = part.Of([.. selected.Except(leftOut)], each => each.Test);
-            rows.Begin([.. trials.Select(each => each.Test)], [.. chosen.Concat(leftOut).Select(each => each.Test)], choice);
+            var chosen = part.Of([.. selected.Except(skipped)], each => each.Test);
+            rows.Begin([.. endToEndTests.Select(each => each.Test)], [.. chosen.Concat(skipped).Select(each => each.Test)], choice);
             var report = await run.RunAsync(chosen, command.Cancellation);
 
             foreach (var line in report.Lines.Prepend(rows.Counts)) Session.PrintLast(line);

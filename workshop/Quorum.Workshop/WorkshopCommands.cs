@@ -43,7 +43,7 @@ internal static class WorkshopCommands
         await using var timer = new Timer(_ => ShowCount(), null, TimeSpan.Zero, ProgressInterval);
         return await run.RunAsync(chosen, command.Cancellation);
 
-        void ShowCount() => command.Progress.Report(StageProgress.Notice("tests", $"{run.Done} of {chosen.Count} done"));
+        void ShowCount() => command.Progress.Report(StageProgress.Notice("tests", $"{run.FinishedCount} of {chosen.Count} done"));
     }
 
     private sealed record DelegateView(string Target, Func<CommandRun, Task> Show) : View
@@ -53,7 +53,7 @@ internal static class WorkshopCommands
         protected override Task ShowAsync(CommandRun run) => Show(run);
     }
 
-    private sealed record DelegateCommand(string Target, Func<CommandRun, Task<StageOutcome>> Make) : Command
+    private sealed record DelegateCommand(string Target, Func<CommandRun, Task<StageOutcome>> Execute) : Command
     {
         public override string Name => Target;
 
@@ -62,6 +62,6 @@ internal static class WorkshopCommands
         public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
             throw new StageException($"{Name} has no dry run; nothing was changed.", "without --dry-run the target runs");
 
-        public override Task<StageOutcome> RunAsync(CommandRun run) => Make(run);
+        public override Task<StageOutcome> RunAsync(CommandRun run) => Execute(run);
     }
 }

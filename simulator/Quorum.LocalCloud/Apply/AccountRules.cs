@@ -34,8 +34,9 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return $"DependencyViolation: a task of the service {fargateService.Name} still uses it";
         if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
             yield return "BucketNotEmpty: the bucket still has objects";
-        if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } holder && IsInTheGraph(holder))
-            yield return $"VolumeInUse: it is attached to {holder.Id}";
+        if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } attachedInstance
+            && IsInTheGraph(attachedInstance))
+            yield return $"VolumeInUse: it is attached to {attachedInstance.Id}";
         if (resource.Type == ResourceTypes.Targets && world.Get<IServiceBalancers>().IsInUse(resource.AwsName))
             yield return "deleting a service's target group is not modelled by the embedded AWS: on AWS, its next deployment never ends";
 
@@ -113,10 +114,10 @@ internal sealed partial class AccountRules(World world, Graph graph)
 
     private IEnumerable<string> CheckVolume(GraphResource volume)
     {
-        var present = _inventory.Volumes.Find(known => known.Group == KeyOf(volume) && known.Tags.ContainsKey(GraphResource.SlotTag));
-        var size = present?.SizeGiB;
-        if (volume.Number("size") > size && world.Get<InjectedEc2Faults>().BeingModified.Contains(present!.Id))
-            yield return $"IncorrectModificationState: Volume {present.Id} cannot be modified in modification state OPTIMIZING";
+        var existing = _inventory.Volumes.Find(known => known.Group == KeyOf(volume) && known.Tags.ContainsKey(GraphResource.SlotTag));
+        var size = existing?.SizeGiB;
+        if (volume.Number("size") > size && world.Get<InjectedEc2Faults>().BeingModified.Contains(existing!.Id))
+            yield return $"IncorrectModificationState: Volume {existing.Id} cannot be modified in modification state OPTIMIZING";
         if (volume.Number("size") < size)
             yield return $"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)";
     }
@@ -124,8 +125,9 @@ internal sealed partial class AccountRules(World world, Graph graph)
     /// <summary>Returns the errors that CreateTargetGroup reports for invalid health check settings.</summary>
     private static IEnumerable<string> CheckHealthCheck(GraphResource targetGroup)
     {
-        const int usualSeconds = 30, usualTimeout = 10;
-        var (seconds, timeout) = (targetGroup.HealthCheck("interval") ?? usualSeconds, targetGroup.HealthCheck("timeout") ?? usualTimeout);
+        const int defaultInterval = 30, defaultTimeout = 10;
+        var (seconds, timeout) =
+            (targetGroup.HealthCheckNumber("interval") ?? defaultInterval, targetGroup.HealthCheckNumber("timeout") ?? defaultTimeout);
         if (seconds is < 5 or > 300) yield return $"ValidationError: Health check interval '{seconds}' must be between 5 and 300 inclusive";
         if (timeout > seconds) yield return $"ValidationError: Health check timeout '{timeout}' must not exceed the interval";
     }

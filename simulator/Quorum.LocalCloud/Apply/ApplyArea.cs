@@ -19,7 +19,7 @@ internal static class ApplyArea
         world.State.Add(inventory);
         world.Set(new InjectedEc2Faults());
         world.Set(new SlotBoot(world));
-        GroupInstances.GoOn(world, inventory);
+        GroupInstances.ResumeReplacements(world, inventory);
         var balancers = new NetworkBalancers(world, inventory);
         world.Set(balancers);
         balancers.Reconcile();
@@ -31,8 +31,8 @@ internal static class ApplyArea
         world.Set(provider);
 
         app.MapOwn("GET", "apply", _ => Answer(() => new ApplyReport().Show(world)));
-        app.MapOwn("POST", "apply", context => ApplyAsync(world, context, isChecked: true));
-        app.MapOwn("POST", "resources/learn", context => ApplyAsync(world, context, isChecked: false));
+        app.MapOwn("POST", "apply", context => ApplyAsync(world, context, checksRules: true));
+        app.MapOwn("POST", "resources/learn", context => ApplyAsync(world, context, checksRules: false));
         app.MapOwn("GET", "resources", _ => Answer(() => List(world)));
         app.MapOwn("POST", "resources/create/{*name}", context => ChangeAsync(world, context, provider.Create));
         app.MapOwn("POST", "resources/update/{*name}", context => ChangeAsync(world, context, provider.Update));
@@ -61,7 +61,8 @@ internal static class ApplyArea
         var inventory = world.Get<Inventory>();
 
         // The provider treats a key that is pending deletion as gone.
-        var visible = world.Get<ResourceStore>().Graph.Resources.Where(resource => resource.Text(LookupArea.KeyState) != "PendingDeletion");
+        var visible = world.Get<ResourceStore>().Graph.Resources
+            .Where(resource => resource.Text(LookupArea.KeyStateInput) != "PendingDeletion");
         var resources = visible.Select(resource => new
         {
             resource,
@@ -75,13 +76,13 @@ internal static class ApplyArea
         return new { isOfARelease = inventory.Applied.Count > 0, resources = resources.ToList(), deniedReads };
     }
 
-    private static async Task<object> ApplyAsync(World world, HttpContext context, bool isChecked)
+    private static async Task<object> ApplyAsync(World world, HttpContext context, bool checksRules)
     {
         var graph = await ReadAsync(world, context);
         var report = world.Do(() =>
         {
             var applier = new GraphApplier(world, graph);
-            if (isChecked) applier.Check();
+            if (checksRules) applier.Check();
             SettleRegion(world, graph);
             return applier.Apply().Show(world);
         });
@@ -95,7 +96,7 @@ internal static class ApplyArea
         if (graph.Resources is not [var resource]) throw new FormatException("the graph must contain exactly one resource");
 
         var declaredTags = resource.Tags().Count;
-        var isGone = world.Do(() =>
+        var isDeleted = world.Do(() =>
         {
             SettleRegion(world, graph);
             change(resource);
@@ -107,7 +108,7 @@ internal static class ApplyArea
 
         // Save deletions before responding. If a crash loses a deletion, the leftover resource blocks a later create. A lost create is
         // harmless, because a refresh detects it.
-        if (isGone && !ResourceTypes.OverwrittenByCreate.Contains(resource.Type)) await world.State.SavedAsync();
+        if (isDeleted && !ResourceTypes.OverwrittenByCreate.Contains(resource.Type)) await world.State.SavedAsync();
         return new { outputs = world.Do(() => resource.Tags().Count > declaredTags ? resource.Inputs.DeepClone() : null) };
     }
 
@@ -115,11 +116,11 @@ internal static class ApplyArea
     {
         world.Touch();
         var graph = await Graph.ReadAsync(context.Request.Body);
-        var asked = graph.Region ?? throw new FormatException("the graph's config has no aws:region");
-        if (world.Region is not { } home || asked == home) return graph;
+        var graphRegion = graph.Region ?? throw new FormatException("the graph's config has no aws:region");
+        if (world.Region is not { } simulatedRegion || graphRegion == simulatedRegion) return graph;
 
         throw new FormatException(
-            $"this embedded AWS simulates region {home}, but the graph is for {asked}; "
+            $"this embedded AWS simulates region {simulatedRegion}, but the graph is for {graphRegion}; "
                 + "to delete its state and start over, shut down the embedded AWS with forget=true");
     }
 

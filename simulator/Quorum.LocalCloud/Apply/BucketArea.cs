@@ -11,7 +11,7 @@ namespace Quorum.LocalCloud.Apply;
 internal static class BucketArea
 {
     private const int PageSize = 1000, NotFound = 404;
-    private const string OnlyVersion = "1";
+    private const string FixedVersionId = "1";
 
     public static void Map(World world, AwsOperations operations)
     {
@@ -20,7 +20,7 @@ internal static class BucketArea
         operations.Add(RestCall.S3, "ListObjectVersions", call =>
         {
             var versions = KeysOf(world, BucketOf(call)).Take(PageSize)
-                .Select(key => new XElement("Version", new XElement("Key", key), new XElement("VersionId", OnlyVersion)));
+                .Select(key => new XElement("Version", new XElement("Key", key), new XElement("VersionId", FixedVersionId)));
             return new XElement("ListVersionsResult", versions);
         });
         operations.Add(RestCall.S3, "DeleteObjects", Delete);
@@ -44,7 +44,7 @@ internal static class BucketArea
         if (objects.Count is 0 or > PageSize) throw new AwsException("MalformedXML", $"The call takes 1 to {PageSize} objects");
 
         // If the request specifies no version, S3 only adds a delete marker and keeps the object.
-        var versionedObjects = objects.Where(each => each.Element(s3 + "VersionId")?.Value == OnlyVersion);
+        var versionedObjects = objects.Where(each => each.Element(s3 + "VersionId")?.Value == FixedVersionId);
         var keys = KeysOf(call.World, bucket).Intersect(versionedObjects.Select(each => each.Element(s3 + "Key")!.Value)).ToList();
         foreach (var key in keys) File.Delete(Path.Combine(FolderOf(call.World, bucket), key));
         return new("DeleteResult");

@@ -53,7 +53,7 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
 {
     public const string SlotTag = "quorum:slot", ClusterTag = "quorum:cluster";
 
-    internal const string ShareInput = "onDemandPercentageAboveBaseCapacity", TargetGroupsInput = "targetGroupArns";
+    internal const string OnDemandShareInput = "onDemandPercentageAboveBaseCapacity", TargetGroupsInput = "targetGroupArns";
 
     /// <summary>
     /// The resource's dependencies. The simulated account stores them and <see cref="Protect"/> only so that a lost stack can be rebuilt
@@ -93,7 +93,7 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
     internal int? OnDemandShare => Inputs["mixedInstancesPolicy"] switch
     {
         null => null,
-        var policy when policy["instancesDistribution"] is { } distribution => (int?)(double?)distribution[ShareInput] ?? 0,
+        var policy when policy["instancesDistribution"] is { } distribution => (int?)(double?)distribution[OnDemandShareInput] ?? 0,
         _ => 100,
     };
 
@@ -105,7 +105,7 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
 
     private JsonNode? MixedTemplate => Inputs["mixedInstancesPolicy"]?["launchTemplate"];
 
-    internal int? HealthCheck(string name) => int.TryParse($"{Inputs["healthCheck"]?[name]}", out var number) ? number : null;
+    internal int? HealthCheckNumber(string name) => int.TryParse($"{Inputs["healthCheck"]?[name]}", out var number) ? number : null;
 
     public string? Text(string input) => Inputs[input]?.ToString();
 
@@ -120,10 +120,10 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
         return tags;
     }
 
-    /// <param name="without">The name of an input to exclude from the hash.</param>
-    public string InputHash(string? without = null)
+    /// <param name="excludedInput">The name of an input to exclude from the hash.</param>
+    public string InputHash(string? excludedInput = null)
     {
-        var inputs = Inputs.Where(input => input.Key != without).OrderBy(input => input.Key, StringComparer.Ordinal);
+        var inputs = Inputs.Where(input => input.Key != excludedInput).OrderBy(input => input.Key, StringComparer.Ordinal);
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Type}\n{string.Join('\n', inputs)}")));
     }
 }

@@ -16,14 +16,17 @@ internal sealed class GraphApplier(World world, Graph graph)
     private readonly List<GraphResource> _wanted =
         [.. graph.Resources.Where(each => each.Custom || each.Id is not null).OrderBy(each => each.Type == ResourceTypes.Group)];
 
-    private List<GraphResource> Leaving =>
+    private List<GraphResource> ResourcesToRemove =>
         [.. _store.Graph.Resources.ExceptBy(_wanted.Select(each => each.Urn), each => each.Urn).Reverse()];
 
     /// <exception cref="FormatException">The graph requires a change that the account rejects.</exception>
     public void Check()
     {
         var rules = new AccountRules(world, graph);
-        var problems = _wanted.SelectMany(rules.CreationProblems).Concat(Leaving.SelectMany(rules.DeletionProblems)).Distinct().ToList();
+        var problems = _wanted.SelectMany(rules.CreationProblems)
+            .Concat(ResourcesToRemove.SelectMany(rules.DeletionProblems))
+            .Distinct()
+            .ToList();
         if (problems.Count > 0) throw new FormatException(string.Join("; ", problems));
     }
 
@@ -31,7 +34,7 @@ internal sealed class GraphApplier(World world, Graph graph)
     public ApplyReport Apply()
     {
         var report = new ApplyReport();
-        foreach (var resource in Leaving)
+        foreach (var resource in ResourcesToRemove)
         {
             if (resource.Type == ResourceTypes.Volume && !graph.DeletesVolumes) _store.Remove(resource.Urn);
             else _provider.Remove(resource);
@@ -40,8 +43,8 @@ internal sealed class GraphApplier(World world, Graph graph)
 
         foreach (var resource in _wanted.Where(each => ResourceTypes.SimulatedTypes.Contains(each.Type)))
         {
-            var isKnown = JsonNode.DeepEquals(_store.Find(resource.Urn)?.Inputs, resource.Inputs);
-            (isKnown ? report.Unchanged : report.Applied).Add($"{resource.Type} {resource.Name}");
+            var isUnchanged = JsonNode.DeepEquals(_store.Find(resource.Urn)?.Inputs, resource.Inputs);
+            (isUnchanged ? report.Unchanged : report.Applied).Add($"{resource.Type} {resource.Name}");
         }
 
         // Store all resources before any takes effect. Otherwise an SNS topic would briefly lose its subscribers, who would then have to
@@ -51,7 +54,7 @@ internal sealed class GraphApplier(World world, Graph graph)
 
         var inventory = world.Get<Inventory>();
         inventory.Applied.Clear();
-        inventory.Changed();
+        inventory.MarkChanged();
         return report;
     }
 }

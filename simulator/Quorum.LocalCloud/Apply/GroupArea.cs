@@ -13,7 +13,7 @@ namespace Quorum.LocalCloud.Apply;
 /// </summary>
 internal sealed class GroupArea(World world)
 {
-    private const string Invalid = "ValidationError", Share = "OnDemandPercentageAboveBaseCapacity";
+    private const string ValidationError = "ValidationError", OnDemandShareField = "OnDemandPercentageAboveBaseCapacity";
     private const int PageSize = 50;
 
     private IEnumerable<GraphResource> Groups => world.Get<ResourceStore>().Graph.OfType(ResourceTypes.Group);
@@ -27,7 +27,7 @@ internal sealed class GroupArea(World world)
 
     private object List(AwsRequest request)
     {
-        request.Refuse(Invalid, "AutoScalingGroupNames", "IncludeInstances", "MaxRecords");
+        request.Refuse(ValidationError, "AutoScalingGroupNames", "IncludeInstances", "MaxRecords");
         if (!int.TryParse(request.Text("NextToken") ?? "0", CultureInfo.InvariantCulture, out var offset))
             throw new AwsException("InvalidNextToken", "The token is not valid.");
 
@@ -43,7 +43,7 @@ internal sealed class GroupArea(World world)
     private static bool Matches(GraphResource group, JsonNode filter)
     {
         if ($"{filter["Name"]}".Split(':', 2) is not ["tag", var key])
-            throw AwsException.NotModelled($"The filter '{filter["Name"]}'", Invalid);
+            throw AwsException.NotModelled($"The filter '{filter["Name"]}'", ValidationError);
 
         return AwsRequest.Items(filter["Values"]?["member"]).Any(value => $"{value}" == group.Tags().GetValueOrDefault(key));
     }
@@ -66,15 +66,16 @@ internal sealed class GroupArea(World world)
 
     private object Update(AwsRequest request)
     {
-        var name = request.Required("AutoScalingGroupName", Invalid);
+        var name = request.Required("AutoScalingGroupName", ValidationError);
         var group = Groups.FirstOrDefault(each => each.AwsName == name)
-            ?? throw new AwsException(Invalid, $"AutoScalingGroup name not found - {name}");
-        var share = OnDemandPercentageIn(request);
+            ?? throw new AwsException(ValidationError, $"AutoScalingGroup name not found - {name}");
+        var onDemandPercentage = OnDemandPercentageIn(request);
 
         var inputs = group.Inputs.DeepClone().AsObject();
-        var policy = inputs["mixedInstancesPolicy"] ?? throw new AwsException(Invalid, "A new mixed policy needs a launch template.");
+        var policy = inputs["mixedInstancesPolicy"]
+            ?? throw new AwsException(ValidationError, "A new mixed policy needs a launch template.");
         policy["instancesDistribution"] ??= new JsonObject();
-        policy["instancesDistribution"]![GraphResource.ShareInput] = (double)share;
+        policy["instancesDistribution"]![GraphResource.OnDemandShareInput] = (double)onDemandPercentage;
         world.Get<Provider>().Put(group with { Inputs = inputs });
 
         // AWS's response to this call has no result element.
@@ -86,10 +87,15 @@ internal sealed class GroupArea(World world)
         string[] supportedFields = ["Action", "Version", "AutoScalingGroupName", "MixedInstancesPolicy"];
         var policy = request.Body["MixedInstancesPolicy"] as JsonObject;
         var distribution = policy?["InstancesDistribution"] as JsonObject;
-        var hasMore = request.Body.Any(field => !supportedFields.Contains(field.Key)) || policy?.Count > 1 || distribution?.Count > 1;
-        if (hasMore || distribution?[Share] is not { } value) throw AwsException.NotModelled($"Changing anything but {Share}", Invalid);
+        var hasOtherFields = request.Body.Any(field => !supportedFields.Contains(field.Key))
+            || policy?.Count > 1
+            || distribution?.Count > 1;
+        if (hasOtherFields || distribution?[OnDemandShareField] is not { } value)
+            throw AwsException.NotModelled($"Changing anything but {OnDemandShareField}", ValidationError);
 
-        var isNumber = int.TryParse($"{value}", CultureInfo.InvariantCulture, out var share);
-        return isNumber && share is >= 0 and <= 100 ? share : throw new AwsException(Invalid, $"{Share} must be between 0 and 100");
+        var isNumber = int.TryParse($"{value}", CultureInfo.InvariantCulture, out var onDemandPercentage);
+        return isNumber && onDemandPercentage is >= 0 and <= 100
+            ? onDemandPercentage
+            : throw new AwsException(ValidationError, $"{OnDemandShareField} must be between 0 and 100");
     }
 }

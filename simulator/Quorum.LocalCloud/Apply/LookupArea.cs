@@ -12,9 +12,9 @@ namespace Quorum.LocalCloud.Apply;
 internal sealed class LookupArea(ResourceStore store)
 {
     /// <summary>An input that a rehearsal sets on a KMS key to schedule the key's deletion. Pulumi programs never set it.</summary>
-    public const string KeyState = "keyState";
+    public const string KeyStateInput = "keyState";
 
-    private const string Kms = "TrentService";
+    private const string KmsTargetPrefix = "TrentService";
     private const string Association = "aws:ec2/routeTableAssociation:RouteTableAssociation";
     private const string RouteTable = "aws:ec2/routeTable:RouteTable";
     private const string Ingress = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
@@ -63,7 +63,8 @@ internal sealed class LookupArea(ResourceStore store)
     private void MapNetwork(AwsOperations operations)
     {
         foreach (var (type, name, list, id) in TaggedTypes)
-            operations.Add(AwsXml.Ec2, name, call => Member(list, ApplyFilters(call, All(type)).Select(each => Member(id, each.Id))));
+            operations.Add(
+                AwsXml.Ec2, name, call => ObjectWith(list, ApplyFilters(call, All(type)).Select(each => ObjectWith(id, each.Id))));
 
         operations.Add(AwsXml.Ec2, "DescribeAddresses", call => new
         {
@@ -77,10 +78,11 @@ internal sealed class LookupArea(ResourceStore store)
         operations.Add(AwsXml.Ec2, "DescribeSecurityGroupRules", call => new
         {
             securityGroupRuleSet =
-                ApplyFilters(call, [.. All(Ingress), .. All(Egress)], ("group-id", rule => rule.Text("securityGroupId")!)).Select(Rule),
+                ApplyFilters(call, [.. All(Ingress), .. All(Egress)], ("group-id", rule => rule.Text("securityGroupId")!))
+                    .Select(DescribeRule),
         });
 
-        static Dictionary<string, object?> Member(string name, object? value) => new() { [name] = value };
+        static Dictionary<string, object?> ObjectWith(string name, object? value) => new() { [name] = value };
     }
 
     private static IEnumerable<GraphResource> ApplyFilters(
@@ -95,7 +97,7 @@ internal sealed class LookupArea(ResourceStore store)
             .Select(each => new { routeTableAssociationId = each.Id, routeTableId = table.Id, subnetId = each.Text("subnetId") }),
     };
 
-    private static object Rule(GraphResource rule) => new
+    private static object DescribeRule(GraphResource rule) => new
     {
         securityGroupRuleId = rule.Id,
         groupId = rule.Text("securityGroupId"),
@@ -143,14 +145,14 @@ internal sealed class LookupArea(ResourceStore store)
 
     private void MapKeys(AwsOperations operations)
     {
-        operations.AddService(Kms, "kms", call =>
+        operations.AddService(KmsTargetPrefix, "kms", call =>
             [new($"kms:{call.Operation}", call.Text("KeyId") is ['a', 'r', 'n', ':', ..] arn ? arn : Right.Any)]);
-        operations.Add(Kms, "ListKeys", _ => new { Keys = All(ResourceTypes.Key).Select(key => new { KeyId = key.Id }) });
-        operations.Add(Kms, "DescribeKey", call =>
+        operations.Add(KmsTargetPrefix, "ListKeys", _ => new { Keys = All(ResourceTypes.Key).Select(key => new { KeyId = key.Id }) });
+        operations.Add(KmsTargetPrefix, "DescribeKey", call =>
         {
             var key = store.Graph.ById(ResourceTypes.Key, call.Required("KeyId").Split('/')[^1])
                 ?? throw new AwsException("NotFoundException", "The key does not exist");
-            var state = key.Text(KeyState) ?? "Enabled";
+            var state = key.Text(KeyStateInput) ?? "Enabled";
             return new { KeyMetadata = new { KeyId = key.Id, Description = key.Text("description"), KeyState = state } };
         });
     }

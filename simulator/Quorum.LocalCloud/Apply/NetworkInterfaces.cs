@@ -36,12 +36,15 @@ internal static class NetworkInterfaces
     public static string? FindInterfaceUsing(GraphResource resource, Graph graph) =>
         ApplicationEnis(graph).FirstOrDefault(each => each.Subnet == resource.Id || each.Groups.Contains(resource.Id))?.Id;
 
-    private static IEnumerable<Entry> ListIn(Graph graph)
+    private static IEnumerable<Eni> ListIn(Graph graph)
     {
         var instanceEnis = graph.OfType(ResourceTypes.Group).Select(group =>
-            new Entry($"eni-{group.Name}", Texts(group, "vpcZoneIdentifiers")[0], Texts(graph.TemplateOf(group), "vpcSecurityGroupIds")));
+            new Eni(
+                $"eni-{group.Name}",
+                InputStrings(group, "vpcZoneIdentifiers")[0],
+                InputStrings(graph.TemplateOf(group), "vpcSecurityGroupIds")));
         var gatewayEnis = GatewaysCommonToAllStacks(graph).Select(gateway =>
-            new Entry($"eni-{gateway.Name}", gateway.Text("subnetId"), [], $"Interface for NAT Gateway {gateway.Id}"));
+            new Eni($"eni-{gateway.Name}", gateway.Text("subnetId"), [], $"Interface for NAT Gateway {gateway.Id}"));
 
         // List load balancers only if there is one VPC. All simulated VPCs have the same ID, so each stack would mistake the other stacks'
         // load balancers for foreign resources in its own VPC.
@@ -60,17 +63,17 @@ internal static class NetworkInterfaces
         return sameNameGateways.Where(gateways => gateways.Count() >= stackCount).Select(gateways => gateways.First());
     }
 
-    private static IEnumerable<Entry> BalancerEnis(Graph graph) =>
+    private static IEnumerable<Eni> BalancerEnis(Graph graph) =>
         from balancer in graph.OfType(ResourceTypes.Balancer)
         where balancer.Text("loadBalancerType") == "network"
-        from subnet in Texts(balancer, "subnets")
-        select new Entry($"eni-{balancer.Name}-{subnet}", subnet, [], $"ELB net/{balancer.AwsName}/0123456789abcdef");
+        from subnet in InputStrings(balancer, "subnets")
+        select new Eni($"eni-{balancer.Name}-{subnet}", subnet, [], $"ELB net/{balancer.AwsName}/0123456789abcdef");
 
-    private static IEnumerable<Entry> ApplicationEnis(Graph graph) => graph.OfType(Type).Select(each =>
-        new Entry(each.Id!, each.Text("subnetId"), Texts(each, "securityGroups"), each.Text("description"), each.Text("privateIp")));
+    private static IEnumerable<Eni> ApplicationEnis(Graph graph) => graph.OfType(Type).Select(each =>
+        new Eni(each.Id!, each.Text("subnetId"), InputStrings(each, "securityGroups"), each.Text("description"), each.Text("privateIp")));
 
-    private static string[] Texts(GraphResource? resource, string input) =>
+    private static string[] InputStrings(GraphResource? resource, string input) =>
         [.. AwsRequest.Items(resource?.Inputs[input]).Select(item => $"{item}")];
 
-    private sealed record Entry(string Id, string? Subnet, string[] Groups, string? Description = null, string? Address = null);
+    private sealed record Eni(string Id, string? Subnet, string[] Groups, string? Description = null, string? Address = null);
 }

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Apply;
 /// </summary>
 internal sealed class Provider(World world, ResourceStore store)
 {
-    public const string ToolsTag = "CreatedBy";
+    public const string CompanyToolTag = "CreatedBy";
 
     /// <summary>The names of resources for which every change fails with a quota error. Rehearsals use this to inject faults.</summary>
     public HashSet<string> RefusedResources { get; } = [];
@@ -22,7 +22,7 @@ internal sealed class Provider(World world, ResourceStore store)
     /// <summary>The names of resources whose refresh fails. Rehearsals use this to inject faults.</summary>
     public HashSet<string> UnreadableResources { get; } = [];
 
-    /// <summary>The names of resources that a company's tool tags with <see cref="ToolsTag"/> while they are being created.</summary>
+    /// <summary>The names of resources that a company's tool tags with <see cref="CompanyToolTag"/> while they are being created.</summary>
     public HashSet<string> TaggedAtCreation { get; } = [];
 
     public DeniedTypes Denied { get; } = new();
@@ -48,11 +48,12 @@ internal sealed class Provider(World world, ResourceStore store)
 
         RequireAllowed("Create", resource, Rules.CreationProblems(resource).Concat(Rules.NameConflicts(resource)));
         if (LostCreateResponses.Remove(resource.Name)) LostResponses.Add(resource.Name);
-        if (TaggedAtCreation.Contains(resource.Name)) resource.Inputs["tags"]![ToolsTag] = "a tool";
+        if (TaggedAtCreation.Contains(resource.Name)) resource.Inputs["tags"]![CompanyToolTag] = "a tool";
         if (Successors.TryAdd(resource, world.UtcNow)) return;
 
-        var hasRoom = resource.Type == ResourceTypes.Volume && Effects.ReleaseUntaggedVolume(resource);
-        if (hasRoom || store.Find(resource.Urn) is null || ResourceTypes.OverwrittenByCreate.Contains(resource.Type)) Put(resource);
+        var releasedOldVolume = resource.Type == ResourceTypes.Volume && Effects.ReleaseUntaggedVolume(resource);
+        if (releasedOldVolume || store.Find(resource.Urn) is null || ResourceTypes.OverwrittenByCreate.Contains(resource.Type))
+            Put(resource);
         else if (ResourceTypes.WithoutUniqueName.Contains(resource.Type)) store.PutDuplicate(resource);
         else throw new RefusedException($"AlreadyExists: {resource.AwsName} already exists");
     }

@@ -29,7 +29,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.LogGroup: world.Get<LogStore>().CreateGroup(resource.AwsName); break;
             case ResourceTypes.Parameter: PutParameter(resource); break;
             case ResourceTypes.Zone: SiteOf(resource).PrivateZone = resource.AwsName; break;
-            case ResourceTypes.Volume: Volume(resource); break;
+            case ResourceTypes.Volume: PutVolume(resource); break;
             case ResourceTypes.LaunchTemplate: PutTemplate(resource); break;
             case ResourceTypes.Group: PutGroup(resource); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Put(resource.AwsName, resource.Inputs); break;
@@ -113,12 +113,12 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
                 break;
             case "lb" or "autoscaling":
                 SiteOf(changed).Balancer = NetworkBalancerOf(graph.StackContaining(changed));
-                inventory.Changed();
+                inventory.MarkChanged();
                 world.Get<NetworkBalancers>().Reconcile();
                 break;
         }
         if (type is ResourceTypes.Targets) MarkMissingTargetGroups();
-        if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.LaunchTemplate) inventory.Changed();
+        if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.LaunchTemplate) inventory.MarkChanged();
     }
 
     private void MarkMissingTargetGroups()
@@ -141,8 +141,9 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         var groups = stack.OfType(ResourceTypes.Group);
         var port = targetGroup.Number("port")!.Value;
         return new(
-            listener.Number("port")!.Value, port, targetGroup.HealthCheck("port") ?? port,
-            targetGroup.HealthCheck("interval") ?? defaultInterval, targetGroup.HealthCheck("unhealthyThreshold") ?? defaultThreshold,
+            listener.Number("port")!.Value, port, targetGroup.HealthCheckNumber("port") ?? port,
+            targetGroup.HealthCheckNumber("interval") ?? defaultInterval,
+            targetGroup.HealthCheckNumber("unhealthyThreshold") ?? defaultThreshold,
             [.. groups.Where(group => group.TargetGroups.Any(targetGroup.IsTargetGroup)).Select(KeyOf)]);
 
         static bool IsLayer4(GraphResource part) => part.Text("protocol") is not ("HTTP" or "HTTPS");
@@ -164,7 +165,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         });
     }
 
-    private void Volume(GraphResource resource)
+    private void PutVolume(GraphResource resource)
     {
         const int defaultGiB = 8;
         var slot = resource.Slot;
@@ -186,7 +187,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private void PutTemplate(GraphResource resource)
     {
         var id = IdOf("lt", resource);
-        var contentHash = resource.InputHash(without: "tags");
+        var contentHash = resource.InputHash(excludedInput: "tags");
         var existing = inventory.Templates.Find(template => template.Id == id);
         if (existing is not null) inventory.Templates.Remove(existing);
         var versions = existing?.Versions ?? [];
@@ -238,12 +239,12 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         {
             var subnet = AvailableSubnetOf(group);
             if (subnet is null) return;
-            var type = GroupInstances.TypeFor(world, inventory.Groups[key], template.Latest, subnet.Text("availabilityZone")!);
+            var type = GroupInstances.AvailableTypeFor(world, inventory.Groups[key], template.Latest, subnet.Text("availabilityZone")!);
             if (type is null) return;
             inventory.Instances.RemoveAll(i => i.Group == key);
             instance = slot.Length > 0
-                ? Instance(group, subnet, slot, clusterName, inventory.AddressOf(key), template)
-                : Instance(group, subnet, "", "", placeholderAddress, template);
+                ? NewInstance(group, subnet, slot, clusterName, inventory.AddressOf(key), template)
+                : NewInstance(group, subnet, "", "", placeholderAddress, template);
             instance = instance with { Type = type, IsSpot = inventory.Groups[key].LaunchesSpot };
             inventory.Instances.Add(instance);
         }
@@ -254,14 +255,14 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         if (slot.Length > 0) GroupInstances.Register(world, inventory, _ecs.CreateCluster(clusterName), instance);
     }
 
-    private InventoryInstance Instance(
+    private InventoryInstance NewInstance(
         GraphResource group, GraphResource subnet, string slot, string cluster, string address, InventoryTemplate template) =>
         new InventoryInstance(
             inventory.NewId("i"), group.NameTag, slot, cluster, subnet.Text("availabilityZone")!, IdOf("subnet", subnet),
             address, world.UtcNow, group.Tags())
         {
             Site = SiteOf(group).Number,
-        }.From(template.Id, template.Latest);
+        }.WithTemplate(template.Id, template.Latest);
 
     // Deregister the instances first, because the real provider retries the deletion until ECS detects that they are gone.
     private void RemoveCluster(string name)
@@ -278,7 +279,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     {
         foreach (var groupInstance in inventory.Instances.FindAll(instance => instance.Group == key))
         {
-            GroupInstances.End(world, groupInstance);
+            GroupInstances.TerminateInEcs(world, groupInstance);
             inventory.Instances.Remove(groupInstance);
         }
         inventory.Groups.Remove(key);

@@ -17,8 +17,8 @@ internal sealed class SuccessorVolumes(ResourceStore store, Inventory inventory)
         if (store.Find(volume.Urn) is not { } old || old.Id == id || store.Find(SuccessorKeyOf(volume)) is not null) return false;
 
         store.Put(SuccessorKeyOf(volume), volume);
-        inventory.Volumes.Add(InUse(old) with { Id = id, Slot = "", Tags = volume.Tags(), CreatedAt = now, Origin = null });
-        inventory.Changed();
+        inventory.Volumes.Add(InventoryVolumeOf(old) with { Id = id, Slot = "", Tags = volume.Tags(), CreatedAt = now, Origin = null });
+        inventory.MarkChanged();
         return true;
     }
 
@@ -26,7 +26,7 @@ internal sealed class SuccessorVolumes(ResourceStore store, Inventory inventory)
     {
         store.Remove(SuccessorKeyOf(successor));
         inventory.Volumes.RemoveAll(volume => volume.Id == successor.Id);
-        inventory.Changed();
+        inventory.MarkChanged();
     }
 
     /// <summary>Gives the slot of a deleted volume to its successor.</summary>
@@ -43,5 +43,6 @@ internal sealed class SuccessorVolumes(ResourceStore store, Inventory inventory)
 
     private static string SuccessorKeyOf(GraphResource volume) => $"{volume.Urn} successor";
 
-    private InventoryVolume InUse(GraphResource volume) => inventory.Volumes.Single(each => each.Id == LookupArea.IdOf(volume, inventory));
+    private InventoryVolume InventoryVolumeOf(GraphResource volume) =>
+        inventory.Volumes.Single(each => each.Id == LookupArea.IdOf(volume, inventory));
 }

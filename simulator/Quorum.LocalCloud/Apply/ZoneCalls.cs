@@ -37,7 +37,7 @@ internal sealed class ZoneCalls(World world)
 
         var instanceIds = changes.Select(InstanceOf).ToList();
         site.UnnamedInstances?.RemoveAll(instanceIds.Contains);
-        Inventory.Changed();
+        Inventory.MarkChanged();
         return new($"{Change}Response", new XElement("ChangeInfo", new XElement("Status", "PENDING")));
 
         string InstanceOf(XElement change)

@@ -17,20 +17,20 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
     /// <summary>The health of each target, by instance ID.</summary>
     private readonly Dictionary<string, TargetHealth> _targets = new(StringComparer.Ordinal);
 
-    private InventoryBalancer? _running;
+    private InventoryBalancer? _runningConfig;
     private CancellationTokenSource _stop = new();
-    private Task _work = Task.CompletedTask;
+    private Task _runTask = Task.CompletedTask;
 
     /// <summary>Starts, updates or stops the load balancer to match the inventory. The caller must hold the simulator's lock.</summary>
-    public void Arrange()
+    public void Reconcile()
     {
-        if (site.Balancer?.DoesTheSameAs(_running) ?? _running is null) return;
+        if (site.Balancer?.HasSameConfigAs(_runningConfig) ?? _runningConfig is null) return;
         _stop.Cancel();
         _targets.Clear();
-        (_running, _stop) = (site.Balancer, new CancellationTokenSource());
-        if (_running is not { } balancer) return;
-        var (before, stop, address) = (_work, _stop.Token, inventory.BalancerAddressOf(site));
-        _work = Task.Run(async () =>
+        (_runningConfig, _stop) = (site.Balancer, new CancellationTokenSource());
+        if (_runningConfig is not { } balancer) return;
+        var (before, stop, address) = (_runTask, _stop.Token, inventory.BalancerAddressOf(site));
+        _runTask = Task.Run(async () =>
         {
             await before;
             await RunAsync(balancer, address, stop);
@@ -40,28 +40,28 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await _work;
+        await _runTask;
         _stop.Dispose();
     }
 
     private async Task RunAsync(InventoryBalancer balancer, string address, CancellationToken stop)
     {
         var network = world.Get<PrivateNetwork>();
-        using var route = world.Options.Machine?.OpenBalancer(address, Choose) ?? network.Open(
+        using var route = world.Options.Machine?.OpenBalancer(address, ChooseTarget) ?? network.Open(
             new(IPAddress.Parse(address), balancer.Port),
-            async cancellation => await network.ConnectAsync(new(IPAddress.Parse(Choose()), balancer.TargetPort), cancellation));
+            async cancellation => await network.ConnectAsync(new(IPAddress.Parse(ChooseTarget()), balancer.TargetPort), cancellation));
         await CheckAsync(balancer, stop);
     }
 
     /// <summary>Picks the target for a new connection. If no target is healthy, all targets are eligible ("fail open" in AWS).</summary>
-    private string Choose() => world.Do(() =>
+    private string ChooseTarget() => world.Do(() =>
     {
         var targets = Targets().ToList();
-        var open = targets.Exists(each => each.Health.IsHealthy)
+        var eligible = targets.Exists(each => each.Health.IsHealthy)
             ? targets.FindAll(each => each.Health.GetsConnections(world.UtcNow))
             : targets;
-        if (open.Count == 0) throw new SocketException((int)SocketError.HostDown);
-        return open[Random.Shared.Next(open.Count)].Instance.Address;
+        if (eligible.Count == 0) throw new SocketException((int)SocketError.HostDown);
+        return eligible[Random.Shared.Next(eligible.Count)].Instance.Address;
     });
 
     private async Task CheckAsync(InventoryBalancer balancer, CancellationToken stop)
@@ -71,10 +71,10 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
             while (true)
             {
                 var targets = world.Do(() => Targets().ToList());
-                var answers = await Task.WhenAll(targets.Select(each => IsReadyAsync(each.Instance, balancer, stop)));
+                var checkResults = await Task.WhenAll(targets.Select(each => IsReadyAsync(each.Instance, balancer, stop)));
                 world.Do(() =>
                 {
-                    foreach (var ((_, health), answered) in targets.Zip(answers)) health.Check(answered, world.UtcNow);
+                    foreach (var ((_, health), isReady) in targets.Zip(checkResults)) health.Check(isReady, world.UtcNow);
                 });
                 await Task.Delay(TimeSpan.FromSeconds(balancer.CheckSeconds), world.Time, stop);
             }
@@ -96,11 +96,11 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
 
     private IEnumerable<(InventoryInstance Instance, TargetHealth Health)> Targets()
     {
-        foreach (var slot in _running?.Slots ?? [])
+        foreach (var slot in _runningConfig?.Slots ?? [])
         {
             if (inventory.InstanceOf(slot) is not { } instance) continue;
             if (!_targets.TryGetValue(instance.Id, out var health))
-                _targets.Add(instance.Id, health = new TargetHealth(instance.LaunchedAt, _running!.Threshold));
+                _targets.Add(instance.Id, health = new TargetHealth(instance.LaunchedAt, _runningConfig!.Threshold));
             yield return (instance, health);
         }
     }

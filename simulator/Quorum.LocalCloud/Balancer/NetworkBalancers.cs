@@ -12,7 +12,7 @@ internal sealed class NetworkBalancers(World world, Inventory inventory) : IAsyn
     public void Reconcile()
     {
         foreach (var site in inventory.Sites.Skip(_all.Count)) _all.Add(new(world, inventory, site));
-        foreach (var balancer in _all) balancer.Arrange();
+        foreach (var balancer in _all) balancer.Reconcile();
     }
 
     public async ValueTask DisposeAsync()

@@ -7,7 +7,7 @@ namespace Quorum.LocalCloud.CloudWatch;
 internal static class AlarmArea
 {
     private const string Target = "GraniteServiceVersion20100801";
-    private const int MostRecords = 100;
+    private const int MaxRecords = 100;
 
     private static readonly PageForm Pages = new("MaxRecords", "NextToken", MetricCalls.Invalid, "InvalidNextToken");
 
@@ -76,7 +76,7 @@ internal static class AlarmArea
         var items = store.History.Of(name);
         if (call.Text("ScanBy") != "TimestampAscending") items.Reverse();
 
-        var (page, next) = call.Page(items, Pages, MostRecords);
+        var (page, next) = call.Page(items, Pages, MaxRecords);
         return new { AlarmHistoryItems = page, NextToken = next };
     }
 }

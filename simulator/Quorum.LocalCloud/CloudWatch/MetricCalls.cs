@@ -11,7 +11,8 @@ internal static class MetricCalls
 
     private const string MissingParameterError = "MissingRequiredParameterException",
         InvalidCombinationError = "InvalidParameterCombinationException";
-    private const int MaxData = 1000, MaxQueries = 500, MaxPoints = 100_800, MaxDimensions = 30, MaxNameLength = 255, MaxValueLength = 1024;
+    private const int MaxMetricsPerCall = 1000, MaxQueries = 500, MaxPoints = 100_800,
+        MaxDimensions = 30, MaxNameLength = 255, MaxValueLength = 1024;
     private const int ReportPeriod = 300, Hour = 3600, Day = 24 * Hour;
 
     private static readonly PageForm PointPaging = new("MaxDatapoints", "NextToken", ValidationError, "InvalidNextToken");
@@ -19,10 +20,16 @@ internal static class MetricCalls
     public static object? Put(AwsRequest request)
     {
         request.Refuse(Invalid, "EntityMetricData");
-        var (space, now) = (request.Required("Namespace", MissingParameterError), request.World.UtcNow.ToUnixTimeSeconds());
-        Require(!space.StartsWith("AWS/", StringComparison.Ordinal), "The value AWS/ for parameter Namespace is invalid.", Invalid);
+        var (metricNamespace, now) = (request.Required("Namespace", MissingParameterError), request.World.UtcNow.ToUnixTimeSeconds());
+        Require(
+            !metricNamespace.StartsWith("AWS/", StringComparison.Ordinal),
+            "The value AWS/ for parameter Namespace is invalid.",
+            Invalid);
         Require(request.Items("MetricData").Count > 0, "MetricData is required", MissingParameterError);
-        Require(request.Items("MetricData").Count <= MaxData, $"MetricData must not have more than {MaxData} members.", Invalid);
+        Require(
+            request.Items("MetricData").Count <= MaxMetricsPerCall,
+            $"MetricData must not have more than {MaxMetricsPerCall} members.",
+            Invalid);
         // Validate all data points before storing any of them.
         var data = NestedObjects(request, "MetricData").Select(datum =>
         {
@@ -30,7 +37,7 @@ internal static class MetricCalls
             var time = (long?)(double?)datum.Body["Timestamp"] ?? now;
             Require(time >= now - 14 * Day, "The parameter Timestamp must specify a time within the past two weeks.", Invalid);
             Require(time <= now + 2 * Hour, "The parameter Timestamp must specify a time no more than two hours in the future.", Invalid);
-            return (Key: Key(space, datum, Invalid), Time: time, Samples: SamplesOf(datum));
+            return (Key: Key(metricNamespace, datum, Invalid), Time: time, Samples: SamplesOf(datum));
         }).ToList();
         foreach (var (key, time, samples) in data)
         {
@@ -95,25 +102,26 @@ internal static class MetricCalls
             "The parameters Value and StatisticValues are mutually exclusive.",
             InvalidCombinationError);
         if (!isStatisticSet) return new(Number(datum, "Value", MissingParameterError));
-        var samples = new Samples(Of("SampleCount"), Of("Sum"), Of("Minimum"), Of("Maximum"));
+        var samples = new Samples(
+            StatisticValue("SampleCount"), StatisticValue("Sum"), StatisticValue("Minimum"), StatisticValue("Maximum"));
         Require(samples.Count > 0 && samples.Minimum <= samples.Maximum, "The parameter StatisticValues is invalid.", Invalid);
         return samples;
 
-        double Of(string name) => Number(NestedObject(datum, "StatisticValues"), name, MissingParameterError);
+        double StatisticValue(string name) => Number(NestedObject(datum, "StatisticValues"), name, MissingParameterError);
     }
 
-    private static string Key(string space, AwsRequest metric, string errorCode)
+    private static string Key(string metricNamespace, AwsRequest metric, string errorCode)
     {
         var name = metric.Required("MetricName", errorCode);
         var dimensions = NestedObjects(metric, "Dimensions")
             .Select(each => (Name: each.Required("Name", errorCode), Value: each.Required("Value", errorCode))).ToList();
         Require(dimensions.Count <= MaxDimensions, $"Dimensions must not have more than {MaxDimensions} members.", errorCode);
         Require(
-            dimensions.Select(each => each.Name).Concat([space, name]).All(text => text.Length <= MaxNameLength)
+            dimensions.Select(each => each.Name).Concat([metricNamespace, name]).All(text => text.Length <= MaxNameLength)
                 && dimensions.TrueForAll(each => each.Value.Length <= MaxValueLength),
             $"A name must not be longer than {MaxNameLength} characters, nor a dimension's value longer than {MaxValueLength}.",
             errorCode);
-        return Alarm.MetricKey(space, name, dimensions);
+        return Alarm.MetricKey(metricNamespace, name, dimensions);
     }
 
     private static double Number(AwsRequest part, string name, string codeIfMissing)

@@ -56,9 +56,10 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         if (!MayEnterNamespace || await FindContainerAsync(cancellation) is not var (id, pid)) return null;
 
         // If the engine runs in a virtual machine, the same process ID can belong to an unrelated process on this machine.
-        var groups = $"/proc/{pid}/cgroup";
-        var isHere = File.Exists(groups) && (await File.ReadAllTextAsync(groups, cancellation)).Contains(id, StringComparison.Ordinal);
-        return isHere ? $"/proc/{pid}/ns/net" : null;
+        var cgroupFile = $"/proc/{pid}/cgroup";
+        var isOnThisHost = File.Exists(cgroupFile)
+            && (await File.ReadAllTextAsync(cgroupFile, cancellation)).Contains(id, StringComparison.Ordinal);
+        return isOnThisHost ? $"/proc/{pid}/ns/net" : null;
     }
 
     /// <exception cref="DockerApiException">The engine cannot run the image, or cannot access this machine's files.</exception>

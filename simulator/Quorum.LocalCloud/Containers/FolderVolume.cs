@@ -24,7 +24,7 @@ internal static class FolderVolume
     /// <summary>The disk space to keep free. Elastic's own local setup for laptops uses the same value.</summary>
     private const string ReservedSpace = "1gb";
 
-    private static readonly string[] Levels = ["low", "high", "flood_stage"];
+    private static readonly string[] WatermarkLevels = ["low", "high", "flood_stage"];
 
     /// <param name="worldFolder">The folder of the embedded AWS.</param>
     public static TaskLaunch AdjustSettings(TaskLaunch launch, string worldFolder)
@@ -38,7 +38,7 @@ internal static class FolderVolume
         // because versions before 8.5 do not have the setting.
         var configuration = launch.ImageConfig.Labels.GetValueOrDefault(RegistryImages.ConfigLabel, "");
         var hasHeadroom = configuration.Split('\n').Any(line => line.Split('#')[0].Contains(HeadroomSuffix[1..], StringComparison.Ordinal));
-        foreach (var level in Levels)
+        foreach (var level in WatermarkLevels)
         {
             environment[WatermarkPrefix + level] = ReservedSpace;
             if (hasHeadroom) environment[WatermarkPrefix + level + HeadroomSuffix] = "-1";

@@ -28,7 +28,7 @@ internal sealed class ImageLoader(World world, IDockerClient engine)
         try
         {
             if (await HasImageAsync(image, timeout.Token)) return image;
-            var errors = new Errors();
+            var errors = new ErrorRecorder();
             var files = world.Do(() => world.Get<RegistryImages>().FilesOf(image));
             var name = files is null ? image : $"quorum.local/task:{Path.GetFileName(files[0])}";
             if (files is null) await engine.Images.CreateImageAsync(new() { FromImage = image }, null, errors, timeout.Token);
@@ -59,7 +59,7 @@ internal sealed class ImageLoader(World world, IDockerClient engine)
     }
 
     /// <summary>Sends an archive in the format of <c>docker save</c>.</summary>
-    private async Task LoadAsync(string name, IReadOnlyList<string> files, Errors errors, CancellationToken cancellation)
+    private async Task LoadAsync(string name, IReadOnlyList<string> files, ErrorRecorder errors, CancellationToken cancellation)
     {
         await using var archive = new FileStream(
             Path.Combine(world.Folder, "image.tar"),
@@ -81,7 +81,7 @@ internal sealed class ImageLoader(World world, IDockerClient engine)
         await engine.Images.LoadImageAsync(new() { Quiet = true }, archive, errors, cancellation);
     }
 
-    private sealed class Errors : IProgress<JSONMessage>
+    private sealed class ErrorRecorder : IProgress<JSONMessage>
     {
         public string? Last { get; private set; }
 

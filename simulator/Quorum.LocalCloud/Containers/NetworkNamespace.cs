@@ -59,7 +59,7 @@ internal sealed class NetworkNamespace(SafeFileHandle namespaceHandle)
         {
             try
             {
-                if (Enter(namespaceHandle, NetworkNamespaceType) != 0) throw new SocketException((int)SocketError.AccessDenied);
+                if (SetNamespace(namespaceHandle, NetworkNamespaceType) != 0) throw new SocketException((int)SocketError.AccessDenied);
 
                 socketCreated.SetResult(new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
             }
@@ -71,5 +71,5 @@ internal sealed class NetworkNamespace(SafeFileHandle namespaceHandle)
     }
 
     [DllImport("libc", EntryPoint = "setns")]
-    private static extern int Enter(SafeFileHandle namespaceHandle, int kind);
+    private static extern int SetNamespace(SafeFileHandle namespaceHandle, int kind);
 }

@@ -37,7 +37,7 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
 /// </summary>
 internal static class RuntimeArea
 {
-    private const string Simulated = "simulated", Containers = "containers", SimulatedBecause = "simulated nodes: ";
+    private const string Simulated = "simulated", Containers = "containers", SimulatedReasonPrefix = "simulated nodes: ";
     private const string ChooseAnother = "choose another with docker context use, or with DOCKER_HOST";
     private const int IdBytes = 6;
 
@@ -45,31 +45,34 @@ internal static class RuntimeArea
     /// The timeout for reaching the Docker engine. Without an engine, the connection fails immediately, but an engine in a sleeping virtual
     /// machine needs several seconds to respond.
     /// </summary>
-    private static readonly TimeSpan EngineLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan EngineTimeout = TimeSpan.FromSeconds(10);
 
     public static void Map(World world)
     {
-        var kept = world.Options.Runtime == "auto" ? ExistingRuntime(world.Folder) : null;
-        var wanted = kept ?? world.Options.Runtime;
+        var existingRuntime = world.Options.Runtime == "auto" ? ExistingRuntime(world.Folder) : null;
+        var wanted = existingRuntime ?? world.Options.Runtime;
         var choice = wanted == Simulated
-            ? Without(kept is null ? "as requested (LocalRuntime = simulated)" : "this cluster was created with simulated nodes")
-            : TryContainersAsync(world, insists: wanted == Containers).GetAwaiter().GetResult();
+            ? SimulatedChoice(
+                existingRuntime is null ? "as requested (LocalRuntime = simulated)" : "this cluster was created with simulated nodes")
+            : TryContainersAsync(world, isRequired: wanted == Containers).GetAwaiter().GetResult();
         world.Set(choice);
         world.Log.Write($"runtime: {choice.Reason}");
         if (choice.Name == Containers) return;
         if (wanted == Containers)
             throw new HostStartException(
                 ExitCodes.BadInput,
-                $"{(kept is null ? "LocalRuntime = containers" : "This cluster has real nodes")}, but "
-                    + $"{choice.Reason[SimulatedBecause.Length..]}. Start a Docker engine and pull or build "
+                $"{(existingRuntime is null ? "LocalRuntime = containers" : "This cluster has real nodes")}, but "
+                    + $"{choice.Reason[SimulatedReasonPrefix.Length..]}. Start a Docker engine and pull or build "
                     + $"{string.Join(" or ", world.Options.BaseImages)}, or "
-                    + (kept is null ? "use LocalRuntime = simulated" : "delete the cluster with its data: ./build.sh LocalDown --forget"));
+                    + (existingRuntime is null
+                        ? "use LocalRuntime = simulated"
+                        : "delete the cluster with its data: ./build.sh LocalDown --forget"));
         var nodes = world.Get<SimulatedNodes>();
         world.Set<ITaskRuntime>(nodes);
         world.Set<INodeFaults>(new SimulatedFaults(world, nodes));
     }
 
-    private static RuntimeChoice Without(string why) => new(Simulated, SimulatedBecause + why);
+    private static RuntimeChoice SimulatedChoice(string why) => new(Simulated, SimulatedReasonPrefix + why);
 
     /// <returns>The runtime that wrote the existing data, or null if no node has written data yet.</returns>
     private static string? ExistingRuntime(string folder)
@@ -82,10 +85,10 @@ internal static class RuntimeArea
             : null;
     }
 
-    /// <param name="insists">Whether to try the Docker engine even if the caller reported a reason not to use containers.</param>
-    private static async Task<RuntimeChoice> TryContainersAsync(World world, bool insists)
+    /// <param name="isRequired">Whether to try the Docker engine even if the caller reported a reason not to use containers.</param>
+    private static async Task<RuntimeChoice> TryContainersAsync(World world, bool isRequired)
     {
-        if (!insists && world.Options.Obstacle is { } obstacle) return Without(obstacle);
+        if (!isRequired && world.Options.Obstacle is { } obstacle) return SimulatedChoice(obstacle);
 
         DockerEndpoint endpoint;
         DockerClient engine;
@@ -94,23 +97,25 @@ internal static class RuntimeArea
             endpoint = DockerEndpoint.Read(Environment.GetEnvironmentVariable("DOCKER_HOST"));
             engine = new DockerClientBuilder().WithEndpoint(endpoint.Address).WithAuthProvider(endpoint.Tls).Build();
         }
-        catch (Exception unusable)
+        catch (Exception endpointError)
         {
             // Catch all exceptions: this block only reads Docker's configuration, and the library throws a different type for each error.
-            return Without($"Docker's endpoint cannot be used ({unusable.Message.TrimEnd('.')}); {ChooseAnother}");
+            return SimulatedChoice($"Docker's endpoint cannot be used ({endpointError.Message.TrimEnd('.')}); {ChooseAnother}");
         }
 
-        var choice = await FindAsync(world.Options.BaseImages, engine, endpoint);
+        var choice = await DetectRuntimeAsync(world.Options.BaseImages, engine, endpoint);
         try
         {
             if (choice.Name == Containers) await StartAsync(world, engine, choice);
         }
-        catch (Exception failed) when (ContainerRuntime.IsEngineFailure(failed))
+        catch (Exception engineError) when (ContainerRuntime.IsEngineFailure(engineError))
         {
-            var said = ((failed as DockerApiException)?.ResponseBody ?? failed.Message).Split("\"message\":")[^1].Trim('"', '}', ' ', '\n');
-            choice = Without(said.Contains("bind source path does not exist", StringComparison.Ordinal)
+            var engineMessage = ((engineError as DockerApiException)?.ResponseBody ?? engineError.Message)
+                .Split("\"message\":")[^1]
+                .Trim('"', '}', ' ', '\n');
+            choice = SimulatedChoice(engineMessage.Contains("bind source path does not exist", StringComparison.Ordinal)
                 ? $"the Docker engine cannot access {world.Folder}; share that folder with its virtual machine"
-                : $"the Docker engine cannot run {choice.BaseImage}: {said}");
+                : $"the Docker engine cannot run {choice.BaseImage}: {engineMessage}");
         }
         if (choice.Name != Containers) engine.Dispose();
         return choice;
@@ -152,15 +157,16 @@ internal static class RuntimeArea
     private static string IdOf(string folder) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder)).AsSpan(0, IdBytes));
 
-    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine, DockerEndpoint endpoint)
+    private static async Task<RuntimeChoice> DetectRuntimeAsync(
+        IReadOnlyList<string> baseImages, DockerClient engine, DockerEndpoint endpoint)
     {
         string why;
         try
         {
-            using var limit = new CancellationTokenSource(EngineLimit);
+            using var limit = new CancellationTokenSource(EngineTimeout);
             endpoint.RequirePipe();
             var version = await engine.System.GetVersionAsync(limit.Token);
-            if (await FirstAsync(baseImages) is { } image)
+            if (await FirstLocalImageAsync(baseImages) is { } image)
             {
                 var podman = Podman.Of(version, engine.Options.Endpoint);
                 var reason = podman is null
@@ -172,7 +178,7 @@ internal static class RuntimeArea
                 if (isSnap) reason += " (local nodes run without no-new-privileges, which Docker's snap does not support)";
                 return new(Containers, $"containers: {reason}", image)
                 {
-                    FirstOfAsync = FirstAsync,
+                    FirstOfAsync = FirstLocalImageAsync,
                     Podman = podman,
                     IsSnap = isSnap,
                     Platform = version.Arch is "amd64" or "arm64" ? $"linux/{version.Arch}" : null,
@@ -185,11 +191,11 @@ internal static class RuntimeArea
             // Any program could be listening at the Docker endpoint, so the exception can be of any type.
             why = WhyUnusable(endpoint, failure.GetBaseException());
         }
-        return Without(why);
+        return SimulatedChoice(why);
 
-        async Task<string?> FirstAsync(IReadOnlyList<string> images)
+        async Task<string?> FirstLocalImageAsync(IReadOnlyList<string> images)
         {
-            using var limit = new CancellationTokenSource(EngineLimit);
+            using var limit = new CancellationTokenSource(EngineTimeout);
             endpoint.RequirePipe();
             foreach (var image in images)
             {

@@ -12,7 +12,7 @@ namespace Quorum.LocalCloud.Ec2;
 /// </summary>
 internal static class AutoScalingArea
 {
-    private const string Invalid = "ValidationError";
+    private const string ValidationError = "ValidationError";
     private const int MaxRecords = 100, GuidBytes = 16;
 
     public static void Map(World world, AwsOperations operations)
@@ -29,13 +29,14 @@ internal static class AutoScalingArea
 
     private static object Describe(World world, AwsRequest request)
     {
-        request.Refuse(Invalid, "ActivityIds", "Filters", "IncludeDeletedGroups", "NextToken");
+        request.Refuse(ValidationError, "ActivityIds", "Filters", "IncludeDeletedGroups", "NextToken");
         RequireOneRecord(request.Text("MaxRecords"));
-        var name = request.Text("AutoScalingGroupName") ?? throw AwsException.NotModelled("Listing the activities of all groups", Invalid);
+        var name = request.Text("AutoScalingGroupName")
+            ?? throw AwsException.NotModelled("Listing the activities of all groups", ValidationError);
 
         var inventory = world.Get<Inventory>();
         var key = inventory.Groups.Keys.FirstOrDefault(each => inventory.Groups[each].Name == name)
-            ?? throw new AwsException(Invalid, $"AutoScalingGroup name not found - {name}");
+            ?? throw new AwsException(ValidationError, $"AutoScalingGroup name not found - {name}");
 
         var last = LastActivity(world, inventory, key);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{name} {last.Description}"));
@@ -56,8 +57,8 @@ internal static class AutoScalingArea
     {
         var isNumber = int.TryParse(maxRecordsText ?? $"{MaxRecords}", CultureInfo.InvariantCulture, out var records);
         if (!isNumber || records is < 1 or > MaxRecords)
-            throw new AwsException(Invalid, $"MaxRecords must be between 1 and {MaxRecords}");
-        if (records > 1) throw AwsException.NotModelled("Listing more than a group's last activity", Invalid);
+            throw new AwsException(ValidationError, $"MaxRecords must be between 1 and {MaxRecords}");
+        if (records > 1) throw AwsException.NotModelled("Listing more than a group's last activity", ValidationError);
     }
 
     private static Activity LastActivity(World world, Inventory inventory, string key)

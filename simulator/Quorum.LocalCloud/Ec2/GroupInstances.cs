@@ -10,13 +10,13 @@ namespace Quorum.LocalCloud.Ec2;
 /// </summary>
 internal static class GroupInstances
 {
-    private static readonly TimeSpan GroupReplaces = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReplacementDelay = TimeSpan.FromSeconds(3);
 
     /// <summary>How long both instances exist while a group changes its purchase option.</summary>
-    private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan OverlapDuration = TimeSpan.FromMinutes(2);
 
     /// <summary>After a start of this process, or when a zone opens again: replaces instances that ended and have no successor.</summary>
-    public static void GoOn(World world, Inventory inventory)
+    public static void ResumeReplacements(World world, Inventory inventory)
     {
         foreach (var ofGroup in inventory.Instances.GroupBy(instance => instance.Group))
             if (!ofGroup.Any(instance => instance.Runs)) ReplaceLater(world, inventory, ofGroup.Last());
@@ -36,10 +36,10 @@ internal static class GroupInstances
             if (SuccessorOf(world, inventory, group, instance) is not { } successor) return;
 
             inventory.Instances.Add(successor);
-            inventory.Changed();
+            inventory.MarkChanged();
         }
 
-        world.Queue.After(Overlap, () =>
+        world.Queue.After(OverlapDuration, () =>
         {
             if (inventory.Instances.Find(each => each.Id == instance.Id) is { } former) Terminate(world, inventory, former);
         });
@@ -50,8 +50,8 @@ internal static class GroupInstances
     {
         if (instance.State == InventoryInstance.Terminated) return;
         inventory.Instances[inventory.Instances.IndexOf(instance)] = instance with { State = InventoryInstance.Terminated };
-        inventory.Changed();
-        End(world, instance);
+        inventory.MarkChanged();
+        TerminateInEcs(world, instance);
         ReplaceLater(world, inventory, instance);
     }
 
@@ -59,15 +59,15 @@ internal static class GroupInstances
     public static void CloseZone(World world, Inventory inventory, string zone, bool closed)
     {
         _ = closed ? inventory.ClosedZones.Add(zone) : inventory.ClosedZones.Remove(zone);
-        inventory.Changed();
-        GoOn(world, inventory);
+        inventory.MarkChanged();
+        ResumeReplacements(world, inventory);
     }
 
     /// <summary>
     /// The group replaces an instance that ended, unless the group was removed meanwhile. The new one comes from the group's template
     /// version; when the zone is closed, it starts in another one of the group's, which a slot's group does not have.
     /// </summary>
-    private static void ReplaceLater(World world, Inventory inventory, InventoryInstance ended) => world.Queue.After(GroupReplaces, () =>
+    private static void ReplaceLater(World world, Inventory inventory, InventoryInstance ended) => world.Queue.After(ReplacementDelay, () =>
     {
         if (!inventory.Groups.TryGetValue(ended.Group, out var group) || inventory.InstanceOf(ended.Group) is not null) return;
         var cluster = world.Get<EcsModel>().FindCluster(ended.Cluster);
@@ -77,7 +77,7 @@ internal static class GroupInstances
         var next = pending with { State = InventoryInstance.Running };
         inventory.Instances.Remove(pending);
         inventory.Instances.Add(next);
-        inventory.Changed();
+        inventory.MarkChanged();
         if (next.Slot.Length > 0) Register(world, inventory, cluster!, next);
         MatchPurchaseOption(world, inventory, next);
     });
@@ -102,22 +102,24 @@ internal static class GroupInstances
             SubnetId = subnet,
             Zone = zone,
         };
-        return TypeFor(world, group, version, zone) is { } type ? next.From(group.TemplateId, version) with { Type = type } : null;
+        return AvailableTypeFor(world, group, version, zone) is { } type
+            ? next.WithTemplate(group.TemplateId, version) with { Type = type }
+            : null;
     }
 
     public static bool CanLaunch(World world, Inventory inventory, GroupTemplate group) =>
         inventory.Templates.Find(template => template.Id == group.TemplateId)?.Latest is { } version
-        && group.Subnets.Values.Except(inventory.ClosedZones).Any(zone => TypeFor(world, group, version, zone) is not null);
+        && group.Subnets.Values.Except(inventory.ClosedZones).Any(zone => AvailableTypeFor(world, group, version, zone) is not null);
 
     /// <returns>The first of the group's types for which the zone has capacity. It is null when the group starts nothing there.</returns>
-    public static string? TypeFor(World world, GroupTemplate group, TemplateVersion version, string zone)
+    public static string? AvailableTypeFor(World world, GroupTemplate group, TemplateVersion version, string zone)
     {
         IEnumerable<string> types = group.IsEmpty || group.LacksTargetGroup ? [] : group.Types ?? [version.Type];
         return types.FirstOrDefault(type => !world.Get<InjectedEc2Faults>().WithoutCapacity.Contains((zone, type)));
     }
 
     /// <summary>The machine under the container instance is gone.</summary>
-    public static void End(World world, InventoryInstance instance)
+    public static void TerminateInEcs(World world, InventoryInstance instance)
     {
         if (Registered(world, instance) is { } registered) world.Get<EcsModel>().TerminateInstance(registered);
     }

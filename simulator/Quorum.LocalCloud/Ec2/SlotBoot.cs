@@ -61,9 +61,12 @@ internal sealed class SlotBoot(World world)
         return siteVolumes.FindAll(volume => volume.Tags.GetValueOrDefault(GraphResource.SlotTag) == instance.Slot) switch
         {
             [] => "gave up waiting for the data volume",
-            [var own] when faults.StuckAttachments.ContainsKey(own.Id) => $"gave up waiting for volume {own.Id} to be attached",
-            [var own] when faults.ImpairedResources.Contains(own.Id) => $"volume {own.Id} does not mount: it cannot be read",
-            [var own] when faults.DamagedVolumes.Contains(own.Id) => $"volume {own.Id} does not mount: its file system is damaged",
+            [var slotVolume] when faults.StuckAttachments.ContainsKey(slotVolume.Id) =>
+                $"gave up waiting for volume {slotVolume.Id} to be attached",
+            [var slotVolume] when faults.ImpairedResources.Contains(slotVolume.Id) =>
+                $"volume {slotVolume.Id} does not mount: it cannot be read",
+            [var slotVolume] when faults.DamagedVolumes.Contains(slotVolume.Id) =>
+                $"volume {slotVolume.Id} does not mount: its file system is damaged",
             [_] => null,
             var several => $"{several.Count} volumes carry this slot's tag: {string.Join(' ', several.Select(volume => volume.Id))}",
         };

@@ -56,7 +56,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
         foreach (var volume in ids.Select(Find).ToList())
             foreach (var tag in request.Items("Tag")) change(volume.Tags, $"{tag!["Key"]}", $"{tag["Value"]}");
 
-        inventory.Changed();
+        inventory.MarkChanged();
         return new { @return = true };
     }
 
@@ -79,7 +79,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
         var folder = inventory.VolumeFolder(volume.Id);
         if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
         inventory.Volumes.Remove(volume);
-        inventory.Changed();
+        inventory.MarkChanged();
         return new { @return = true };
     }
 

@@ -8,10 +8,10 @@ internal static class FargateRules
 {
     public const string Name = "FARGATE", Network = "awsvpc";
 
-    private const int GiB = 1024, MaxStopSeconds = 120, MaxSubnets = 16, MaxGroups = 5;
+    private const int GiB = 1024, MaxStopSeconds = 120, MaxSubnets = 16, MaxSecurityGroups = 5;
 
     /// <summary>The minimum and maximum memory in GiB for each number of CPU units.</summary>
-    private static readonly Dictionary<int, (double Least, int Most)> MemoryGiBByCpu = new()
+    private static readonly Dictionary<int, (double Min, int Max)> MemoryGiBByCpu = new()
     {
         [256] = (0.5, 2),
         [512] = (1, 4),
@@ -52,12 +52,13 @@ internal static class FargateRules
                 : null
             : !isAwsvpc ? "Network Configuration is not valid for the given networkMode of this task definition."
             : AwsRequest.Items(network["subnets"]).Count is 0 or > MaxSubnets ? $"subnets must have 1 to {MaxSubnets} elements."
-            : AwsRequest.Items(network["securityGroups"]).Count > MaxGroups ? $"securityGroups can have at most {MaxGroups} items."
+            : AwsRequest.Items(network["securityGroups"]).Count > MaxSecurityGroups
+                ? $"securityGroups can have at most {MaxSecurityGroups} items."
             : service.Constraints.Count > 0 ? "Placement constraints are not supported with FARGATE launch type."
             : null;
         if (problem is not null) throw EcsException.Invalid(problem);
     }
 
     private static bool IsSupportedSize(int cpu, int memory) => MemoryGiBByCpu.TryGetValue(cpu, out var size)
-        && memory >= size.Least * GiB && memory <= size.Most * GiB && (memory % GiB == 0 || memory == GiB / 2);
+        && memory >= size.Min * GiB && memory <= size.Max * GiB && (memory % GiB == 0 || memory == GiB / 2);
 }

@@ -23,7 +23,7 @@ internal static class ClusterSettings
         ["cluster.routing.rebalance.enable"] = "all",
     };
 
-    private static readonly string[] ObeyedWithoutDefault =
+    private static readonly string[] SimulatedWithoutDefault =
     [
         "cluster.routing.allocation.exclude.*",
         "cluster.routing.allocation.include.*",
@@ -34,7 +34,7 @@ internal static class ClusterSettings
     ];
 
     // These settings are stored without a warning, because a client cannot observe whether the simulator applies them.
-    private static readonly string[] KeptWithoutEffect = ["cluster.metadata.*", "indices.recovery.*"];
+    private static readonly string[] StoredWithoutEffect = ["cluster.metadata.*", "indices.recovery.*"];
 
     /// <summary>
     /// Returns the max_headroom defaults as Elasticsearch reports them. It overlooks a watermark in <c>elasticsearch.yml</c> here, although
@@ -50,10 +50,10 @@ internal static class ClusterSettings
     {
         // A wildcard key with a null value resets several settings at once.
         if (key.EndsWith('*') && value is null) return;
-        var isObeyed = Defaults.ContainsKey(key) || IsOneOf(ObeyedWithoutDefault, key) || IsOneOf(KeptWithoutEffect, key);
+        var isObeyed = Defaults.ContainsKey(key) || IsOneOf(SimulatedWithoutDefault, key) || IsOneOf(StoredWithoutEffect, key);
         var known = KnownSettings.For(call.Node.Version.Major, call.Node.Version.Minor);
         if (!isObeyed && !NodeSettings.Knows(call.Node.Version, key)) throw RestError.Argument($"{scope} setting [{key}], not recognized");
-        if (known.Contains(key) && !known.AcceptsUnchecked(key) && !Vocabulary.DynamicSettings.Contains(key))
+        if (known.Contains(key) && !known.MatchesOnlyModulePattern(key) && !Vocabulary.DynamicSettings.Contains(key))
             throw RestError.Argument($"{scope} setting [{key}], not dynamically updateable");
         if (IsOneOf(["cluster.max_*", "search.max_buckets", "search.max_open_scroll_context"], key) && !uint.TryParse(value ?? "0", out _))
             throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
@@ -62,8 +62,8 @@ internal static class ClusterSettings
                 "No enum constant org.elasticsearch.cluster.routing.allocation.decider.EnableAllocationDecider.Allocation."
                     + value.ToUpperInvariant());
         var changeable = ChangeableSettings.For(call.Version);
-        var form = changeable.List.DistanceTo(call.Version) == 0 ? changeable.Find(key) : null;
-        if (value is not null && form?.ExpectedIfInvalid(value) is not null)
+        var valueFormat = changeable.List.DistanceTo(call.Version) == 0 ? changeable.Find(key) : null;
+        if (value is not null && valueFormat?.ExpectedIfInvalid(value) is not null)
             throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
         var isAbsolute = key.Contains(".disk.watermark.") && value?.EndsWith('%') == false && !double.TryParse(value, out _);
         if (value is not null && (!isObeyed || isAbsolute)) call.StoresOnly($"the setting {key}");

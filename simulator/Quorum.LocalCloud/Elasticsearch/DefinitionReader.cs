@@ -11,7 +11,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 internal static class DefinitionReader
 {
-    private const string Common = "version _meta deprecated";
+    private const string CommonFields = "version _meta deprecated";
 
     private const string FieldProcessors = "append attachment bytes circle convert csv date date_index_name dissect dot_expander enrich "
         + "foreach geo_grid geoip grok gsub html_strip ip_location join json kv lowercase redact registered_domain rename set "
@@ -25,14 +25,15 @@ internal static class DefinitionReader
 
     public static JsonObject ComponentTemplate(RestCall call, ClusterState state)
     {
-        var body = NormalizeTemplate(call, RequireObject(call.Json(), "component_template", Common, required: "template"));
+        var body = NormalizeTemplate(call, RequireObject(call.Json(), "component_template", CommonFields, required: "template"));
         Analyzers.ValidateComponent(state, call["name"]!, body);
         return body;
     }
 
     public static JsonObject IndexTemplate(RestCall call, ClusterState state)
     {
-        const string optional = $"template composed_of priority data_stream allow_auto_create ignore_missing_component_templates {Common}";
+        const string optional =
+            $"template composed_of priority data_stream allow_auto_create ignore_missing_component_templates {CommonFields}";
         var body = NormalizeTemplate(call, RequireObject(call.Json(), "index_template", optional, required: "index_patterns"));
         var (name, priority) = (call["name"] ?? "simulate_template", Priority(body));
         foreach (var list in (string[])["index_patterns", "composed_of"])
@@ -46,7 +47,7 @@ internal static class DefinitionReader
             from other in Of(state, Template)
             where other.Key != name && Priority(other.Value) == priority
             from pattern in Names(body["index_patterns"])
-            where Names(other.Value["index_patterns"]).Any(otherPattern => Vocabulary.Overlap(pattern, otherPattern))
+            where Names(other.Value["index_patterns"]).Any(otherPattern => Vocabulary.PatternsOverlap(pattern, otherPattern))
             select $"index template [{name}] has index patterns [{pattern}] matching patterns from existing templates [{other.Key}] "
                 + $"that have the same priority [{priority}], please use a different priority";
         return conflicts.FirstOrDefault() is { } conflict ? throw RestError.Argument(conflict) : body;
@@ -85,7 +86,7 @@ internal static class DefinitionReader
 
     public static JsonObject IngestPipeline(RestCall call, JsonNode? json)
     {
-        var body = RequireObject(json, "pipeline", $"description on_failure field_access_pattern {Common}", required: "processors");
+        var body = RequireObject(json, "pipeline", $"description on_failure field_access_pattern {CommonFields}", required: "processors");
         var processors = body["processors"] as JsonArray ?? throw ParseError("[processors] property isn't a list");
         foreach (var (type, options) in processors.SelectMany(each => each as JsonObject ?? throw ParseError("a processor isn't a map")))
         {

@@ -13,14 +13,14 @@ public static partial class FilterPath
 {
     public static JsonNode Apply(JsonNode node, string patterns)
     {
-        var keep = patterns.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        if (Array.Find(keep, pattern => pattern[0] == '-') is { } other)
+        var includePatterns = patterns.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (Array.Find(includePatterns, pattern => pattern[0] == '-') is { } other)
             throw RestError.Argument($"not modelled by the embedded Elasticsearch: filter_path={other}");
-        using var whole = JsonSerializer.SerializeToDocument(node);
-        var kept = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(kept))
-            new Level([.. keep.Select(pattern => Dot.Split(pattern))], []).Write(whole.RootElement, writer);
-        return JsonNode.Parse(kept.WrittenSpan)!;
+        using var document = JsonSerializer.SerializeToDocument(node);
+        var filtered = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(filtered))
+            new Level([.. includePatterns.Select(pattern => Dot.Split(pattern))], []).Write(document.RootElement, writer);
+        return JsonNode.Parse(filtered.WrittenSpan)!;
     }
 
     /// <summary>
@@ -32,7 +32,7 @@ public static partial class FilterPath
     {
         // A pattern that ends at this level selects the entire subtree.
         private readonly bool _keepsAll = Array.Exists(patterns, pattern => pattern.Length == 0);
-        private readonly Dictionary<string, Level> _below = [];
+        private readonly Dictionary<string, Level> _childLevels = [];
 
         public void Write(JsonElement value, Utf8JsonWriter writer)
         {
@@ -48,10 +48,10 @@ public static partial class FilterPath
                 writer.WriteStartObject();
                 foreach (var field in value.EnumerateObject())
                 {
-                    var below = Enter(field.Name);
-                    if (!below.KeepsAny(field.Value)) continue;
+                    var childLevel = ChildLevel(field.Name);
+                    if (!childLevel.KeepsAny(field.Value)) continue;
                     writer.WritePropertyName(field.Name);
-                    below.Write(field.Value, writer);
+                    childLevel.Write(field.Value, writer);
                 }
                 writer.WriteEndObject();
             }
@@ -61,15 +61,15 @@ public static partial class FilterPath
         {
             JsonValueKind.Null => false,
             JsonValueKind.Array => _keepsAll || value.EnumerateArray().Any(KeepsAny),
-            JsonValueKind.Object => _keepsAll || value.EnumerateObject().Any(field => Enter(field.Name).KeepsAny(field.Value)),
+            JsonValueKind.Object => _keepsAll || value.EnumerateObject().Any(field => ChildLevel(field.Name).KeepsAny(field.Value)),
             _ => _keepsAll,
         };
 
-        private Level Enter(string name) => _below.GetValueOrDefault(name) ?? (_below[name] = Match(name));
+        private Level ChildLevel(string name) => _childLevels.GetValueOrDefault(name) ?? (_childLevels[name] = Match(name));
 
         private Level Match(string name)
         {
-            string[][] left = [.. patterns.SelectMany(pattern => Below(pattern, name))];
+            string[][] left = [.. patterns.SelectMany(pattern => RemainderAfter(pattern, name))];
             var key = JsonSerializer.Serialize(left);
             return levels.GetValueOrDefault(key) ?? (levels[key] = new(left, levels));
         }
@@ -79,9 +79,9 @@ public static partial class FilterPath
     /// Returns the rest of a pattern after it matches a field name, or nothing if it does not match. A field name that contains dots counts
     /// as one name.
     /// </summary>
-    private static IEnumerable<string[]> Below(string[] pattern, string name) =>
+    private static IEnumerable<string[]> RemainderAfter(string[] pattern, string name) =>
         pattern.Length == 0 ? [pattern]
-        : pattern[0] == "**" ? [pattern, .. Below(pattern[1..], name)]
+        : pattern[0] == "**" ? [pattern, .. RemainderAfter(pattern[1..], name)]
         : FileSystemName.MatchesSimpleExpression(pattern[0], name, ignoreCase: false) ? [pattern[1..]]
         : [];
 

@@ -14,12 +14,12 @@ namespace Quorum.LocalCloud.Elasticsearch;
 internal sealed class Guard(World world)
 {
     private const string BasicScheme = "Basic ", BearerScheme = "Bearer ";
-    private const int MaxSeen = 1000;
+    private const int MaxCacheSize = 1000;
 
-    private static readonly TimeSpan CacheLife = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan CacheTtl = TimeSpan.FromMinutes(20);
 
     // Password checks are cached, as in an Elasticsearch realm. Otherwise password hashing would take most of a write proof's time.
-    private static readonly ConcurrentDictionary<string, bool> Seen = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, bool> PasswordCheckCache = new(StringComparer.Ordinal);
 
     /// <summary>The supported authentication schemes, which a 401 response lists in its WWW-Authenticate headers.</summary>
     public static string[] Challenges { get; } = ["Basic realm=\"security\", charset=\"UTF-8\"", "Bearer realm=\"security\"", "ApiKey"];
@@ -53,7 +53,7 @@ internal sealed class Guard(World world)
             : world.Do(() => SecurityDocuments.User(call.Node.Cluster, name));
         if (name.Length == 0 || user is { Enabled: false })
             throw Unauthorized($"unable to authenticate user [{sender.Name}] for REST request [{call.Path}]");
-        if (user is not null && sender.MayRunAs(name)) return WithRoles(call, name, user.Roles) with { RunBy = sender.Name };
+        if (user is not null && sender.MayRunAs(name)) return WithRoles(call, name, user.Roles) with { Impersonator = sender.Name };
 
         Authorization.RequireKnownPrivileges(sender);
         var action = route.Actions.FirstOrDefault() ?? $"{route}";
@@ -82,46 +82,47 @@ internal sealed class Guard(World world)
             parts = [];
         }
         if (parts is not [var name, var password]) throw Unauthorized("invalid basic authentication header value");
-        var roles = security.FileUsers.TryGetValue(name, out var hash) && Matches(hash, password, given => FileRealm.Matches(hash, given))
+        var roles = security.FileUsers.TryGetValue(name, out var hash)
+            && MatchesCached(hash, password, given => FileRealm.Matches(hash, given))
             ? [SecurityDocuments.SuperuserRole]
-            : FromIndex(security, call, name, password)?.Roles
+            : FindNativeUser(security, call, name, password)?.Roles
                 ?? throw Unauthorized($"unable to authenticate user [{name}] for REST request [{call.Path}]");
         return WithRoles(call, name, roles);
     }
 
     // If the security index is unavailable, respond like a real node whose caches have expired.
-    private StoredUser? FromIndex(NodeSecurity security, RestCall call, string name, string password)
+    private StoredUser? FindNativeUser(NodeSecurity security, RestCall call, string name, string password)
     {
         var isElastic = name == SecurityDocuments.Elastic;
-        var (away, user, cached) = world.Do(() =>
+        var (isIndexDown, user, cached) = world.Do(() =>
             (SecurityDocuments.AreUnavailable(call.Node.Cluster), SecurityDocuments.User(call.Node.Cluster, name), security.CachedElastic));
-        if (away && isElastic)
+        if (isIndexDown && isElastic)
             throw new RestError(503, "status_exception", $"failed to retrieve password hash for reserved user [{name}]");
-        if (away) return null;
+        if (isIndexDown) return null;
         if (isElastic && cached is var (known, until) && world.UtcNow < until && Accepts(known)) return known;
         if (user is null || !Accepts(user)) return null;
         if (isElastic)
             world.Do(() =>
             {
                 if (SecurityDocuments.User(call.Node.Cluster, name)?.Hash == user.Hash)
-                    security.CachedElastic = (user, world.UtcNow + CacheLife);
+                    security.CachedElastic = (user, world.UtcNow + CacheTtl);
             });
         return user;
 
         bool Accepts(StoredUser stored) => stored.Enabled && (stored.Hash.Length > 0
-            ? Matches(stored.Hash, password, stored.Matches)
-            : isElastic && security.BootstrapPassword is { } bootstrap && Same(password, bootstrap));
+            ? MatchesCached(stored.Hash, password, stored.Matches)
+            : isElastic && security.BootstrapPassword is { } bootstrap && FixedTimeEquals(password, bootstrap));
     }
 
-    private bool Matches(string hash, string password, Func<string, bool> check)
+    private bool MatchesCached(string hash, string password, Func<string, bool> check)
     {
         var key = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{hash}\n{password}")));
-        if (Seen.TryGetValue(key, out var known)) return known;
-        if (Seen.Count >= MaxSeen) Seen.Clear();
-        return Seen[key] = check(password);
+        if (PasswordCheckCache.TryGetValue(key, out var known)) return known;
+        if (PasswordCheckCache.Count >= MaxCacheSize) PasswordCheckCache.Clear();
+        return PasswordCheckCache[key] = check(password);
     }
 
-    private static bool Same(string given, string wanted) =>
+    private static bool FixedTimeEquals(string given, string wanted) =>
         CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(given), Encoding.UTF8.GetBytes(wanted));
 
     private static RestError Unauthorized(string reason) => new(401, "security_exception", reason,

@@ -59,7 +59,7 @@ internal sealed class IndexExpression(RestCall call, Route route)
     private bool MayUse(string name)
     {
         if (call.Caller is not { } caller || route.Wildcards == Wildcards.All) return true;
-        if (route.Actions.All(action => Privileges.IsOfCluster(action) || caller.May(action, name))) return true;
+        if (route.Actions.All(action => Privileges.IsClusterAction(action) || caller.May(action, name))) return true;
 
         Authorization.RequireKnownPrivileges(caller);
         return false;

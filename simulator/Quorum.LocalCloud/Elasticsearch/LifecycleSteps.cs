@@ -34,9 +34,9 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         "check-rollover-ready" when isPoll => RollOver(progress),
         WaitForLeases or "check-ts-end-time-passed" or "segment-count" when isPoll => Next(progress),
         "allocate" =>
-            Set(progress, "index.number_of_replicas", $"{ActionsOf(progress)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
+            PutSetting(progress, "index.number_of_replicas", $"{ActionsOf(progress)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
         "migrate" =>
-            Set(progress, IndexState.TierSetting, progress.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
+            PutSetting(progress, IndexState.TierSetting, progress.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
         "check-allocation" or "check-migration" when AllCopiesActive(index) => Next(progress),
         "branch-check-prerequisites" =>
             ShrinksToOneShard(progress) ? Next(progress) : Next(progress with { Step = "shrunk-shards-allocated" }),
@@ -93,7 +93,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         }
 
         return index.Outline.Rollovers?.TryGetValue(rolloverTarget, out var time) == true
-            ? Set(progress with { Date = time }, IndexingComplete, "true")
+            ? PutSetting(progress with { Date = time }, IndexingComplete, "true")
             : null;
     }
 
@@ -102,12 +102,12 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         var documents = Documents().Count();
         var age = nowMillis - LifecycleRunner.NumericSetting(index, "index.creation_date");
         var isOld = age >= TimeValue.Parse((string?)limits["max_age"])?.TotalMilliseconds;
-        var isLarge = long.TryParse($"{limits["max_docs"]}", out var max) && documents >= max;
-        return documents > 0 && (isOld || isLarge);
+        var hasMaxDocs = long.TryParse($"{limits["max_docs"]}", out var max) && documents >= max;
+        return documents > 0 && (isOld || hasMaxDocs);
     }
 
     private IEnumerable<Document> Documents() =>
-        ClusterModel.Content([index])[0].Documents.SelectMany(shard => shard).Where(document => !document.Deleted);
+        ClusterModel.SnapshotContent([index])[0].Documents.SelectMany(shard => shard).Where(document => !document.Deleted);
 
     private LifecycleProgress PinToShrinkNode(LifecycleProgress progress, ElasticsearchNode node)
     {
@@ -157,7 +157,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         return null;
     }
 
-    private LifecycleProgress Set(LifecycleProgress progress, string setting, string value)
+    private LifecycleProgress PutSetting(LifecycleProgress progress, string setting, string value)
     {
         model.PutIndexSettings(Master, index, new Dictionary<string, string?> { [setting] = value });
         return Next(progress);

@@ -19,8 +19,8 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// Runs an HTTP listener on a free port of 127.0.0.1 for each node whose HTTP port is open. The simulated private network routes the node's
 /// address to that port. A closed listener refuses connections, like a stopped process.
 /// </summary>
-/// <param name="cannotListen">Called with the reason if a listener cannot start. It runs under the simulator's lock.</param>
-internal sealed class NodeListeners(World world, Rest rest, NodeSecurities securities, Action<ElasticsearchNode, string> cannotListen)
+/// <param name="onBindFailure">Called with the reason if a listener cannot start. It runs under the simulator's lock.</param>
+internal sealed class NodeListeners(World world, Rest rest, NodeSecurities securities, Action<ElasticsearchNode, string> onBindFailure)
     : IAsyncDisposable
 {
     private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -35,7 +35,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
     /// </summary>
     private const int CompressionThreshold = 2048;
 
-    private const int DefaultLevel = 3;
+    private const int DefaultGzipLevel = 3;
     private const string Gzip = "gzip";
 
     private readonly Lock _gate = new();
@@ -64,7 +64,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             }
             catch (Exception e) when (e is SocketException or FormatException or ArgumentException)
             {
-                Fail(node, e);
+                ReportBindFailure(node, e);
             }
         }
     }
@@ -75,7 +75,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         {
             if (!_open.Remove(node, out var listener)) return;
             listener.Route?.Dispose();
-            listener.Cut.Cancel();
+            listener.Disconnect.Cancel();
             _closing.RemoveAll(task => task.IsCompleted);
             _closing.Add(Task.Run(() => StopAsync(listener)));
         }
@@ -92,8 +92,8 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         await Task.WhenAll(all);
     }
 
-    private void Fail(ElasticsearchNode node, Exception why) => world.Do(() => world.Queue.After(
-        TimeSpan.Zero, () => cannotListen(node, $"Failed to bind to {node.Address}:{node.Start.HttpPort}: {why.Message}")));
+    private void ReportBindFailure(ElasticsearchNode node, Exception why) => world.Do(() => world.Queue.After(
+        TimeSpan.Zero, () => onBindFailure(node, $"Failed to bind to {node.Address}:{node.Start.HttpPort}: {why.Message}")));
 
     private async Task<int?> StartAsync(ElasticsearchNode node, NodeSecurity? security, Listener listener)
     {
@@ -106,7 +106,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         catch (Exception e)
         {
             // Fail the node on any exception. If its task kept running without a port, clients would keep waiting for it.
-            Fail(node, e);
+            ReportBindFailure(node, e);
             return null;
         }
     }
@@ -139,19 +139,19 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         // Passing a cancelled token resets open connections immediately, as if the process had exited.
         await app.StopAsync(new CancellationToken(canceled: true));
         await app.DisposeAsync();
-        listener.Cut.Dispose();
+        listener.Disconnect.Dispose();
     }
 
     private async Task ServeAsync(ElasticsearchNode node, Listener listener, HttpContext context)
     {
         world.Touch();
-        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, listener.Cut.Token);
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, listener.Disconnect.Token);
         try
         {
-            var sent = context.Request.Body;
-            if (context.Request.Headers.ContentEncoding == Gzip) sent = new GZipStream(sent, CompressionMode.Decompress);
+            var requestBody = context.Request.Body;
+            if (context.Request.Headers.ContentEncoding == Gzip) requestBody = new GZipStream(requestBody, CompressionMode.Decompress);
 
-            using var reader = new StreamReader(sent, Encoding.UTF8);
+            using var reader = new StreamReader(requestBody, Encoding.UTF8);
             var body = await reader.ReadToEndAsync(cancel.Token);
             // A stalled process does not respond, but the kernel still accepts connections.
             while (node.Paused) await Task.Delay(PausedPollInterval, world.Time, cancel.Token);
@@ -185,9 +185,9 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
 
     private static byte[] Compressed(byte[] bytes)
     {
-        using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, new ZLibCompressionOptions { CompressionLevel = DefaultLevel })) gzip.Write(bytes);
-        return packed.ToArray();
+        using var compressed = new MemoryStream();
+        using (var gzip = new GZipStream(compressed, new ZLibCompressionOptions { CompressionLevel = DefaultGzipLevel })) gzip.Write(bytes);
+        return compressed.ToArray();
     }
 
     private static async Task WriteAsync(HttpContext context, RestReply reply, bool compresses = false)
@@ -213,14 +213,14 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
 
     private sealed class Listener
     {
-        public CancellationTokenSource Cut { get; } = new();
+        public CancellationTokenSource Disconnect { get; } = new();
         public WebApplication? App { get; set; }
         public IDisposable? Route { get; set; }
 
         /// <summary>The listener's port, or null if the listener could not start.</summary>
         public Task<int?> Port { get; set; } = Task.FromResult<int?>(null);
 
-        public async Task<Stream> DialAsync(CancellationToken cancellation) => await Port is { } port && !Cut.IsCancellationRequested
+        public async Task<Stream> DialAsync(CancellationToken cancellation) => await Port is { } port && !Disconnect.IsCancellationRequested
             ? await PrivateNetwork.DialLoopbackAsync(port, cancellation)
             : throw new SocketException((int)SocketError.ConnectionRefused);
     }

@@ -140,7 +140,7 @@ public sealed partial class Rest
         var aliases = Definitions.Names(details["alias"] ?? details["aliases"]);
         Authorization.Require(
             call.Caller, ChangeAliasesAction, [.. indexNames.Concat(aliases).Where(name => !name.Contains('*'))]);
-        foreach (var name in indexNames) RefuseAlias(state, name);
+        foreach (var name in indexNames) RequireConcreteIndex(state, name);
 
         var indices = Find(state, string.Join(',', indexNames)).ToList();
         if (indices.Exists(index => StreamOf(index) is not null)) throw RestError.NotModelled(call, "a data stream");
@@ -165,7 +165,7 @@ public sealed partial class Rest
         return hasChanges ? [] : [.. aliases];
     }
 
-    private static void RefuseAlias(ClusterState state, string name)
+    private static void RequireConcreteIndex(ClusterState state, string name)
     {
         if (IndicesWithAlias(state, name) is []) return;
 

@@ -23,7 +23,7 @@ public sealed partial class Rest
 
     private static RestReply ListApiKeys(RestCall call, ClusterState state)
     {
-        var caller = Known(call);
+        var caller = RequireCaller(call);
         RequireSecurityIndex(state);
 
         var filter = ApiKeyFilter.Of(call);
@@ -45,7 +45,7 @@ public sealed partial class Rest
         realm = ReservedUsers.Contains(key.Owner) ? "reserved" : "default_native",
         realm_type = ReservedUsers.Contains(key.Owner) ? "reserved" : "native",
         metadata = key.Metadata ?? new JsonObject(),
-        role_descriptors = key.Descriptors.ToDictionary(role => role.Key, role => ShownRole(role.Value)),
+        role_descriptors = key.Descriptors.ToDictionary(role => role.Key, role => DescribeRole(role.Value)),
     };
 
     private static object DescribeKeyAuthentication(StoredApiKey key)
@@ -66,7 +66,7 @@ public sealed partial class Rest
 
     private Task<RestReply> CreateApiKeyAsync(RestCall call)
     {
-        var caller = Known(call);
+        var caller = RequireCaller(call);
         var body = call.Json("name", "role_descriptors", "expiration", "metadata");
         var name = ApiKeyName(body);
         var descriptors = RoleDescriptors(call, body) ?? [];
@@ -83,12 +83,12 @@ public sealed partial class Rest
         };
         var encoded = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{key.Id}:{secret}"));
         var answer = new { id = key.Id, name, expiration = key.Expiration, api_key = secret, encoded };
-        return PutAsync(call, ApiKeys.DocumentId(key.Id), _ => key, _ => answer);
+        return PutSecurityAsync(call, ApiKeys.DocumentId(key.Id), _ => key, _ => answer);
     }
 
     private Task<RestReply> UpdateApiKeyAsync(RestCall call)
     {
-        var caller = Known(call);
+        var caller = RequireCaller(call);
         if (call.Node.Version < FirstVersionWithKeyUpdates)
             throw RestError.Argument($"no handler found for uri [{call.Path}] and method [{call.Method}]");
         if (caller.Key is not null)
@@ -98,7 +98,7 @@ public sealed partial class Rest
         var body = call.Json("role_descriptors", "expiration", "metadata");
         var descriptors = RoleDescriptors(call, body);
         var updated = false;
-        return PutAsync(call, ApiKeys.DocumentId(id), ApplyKeyUpdate, _ => new { updated });
+        return PutSecurityAsync(call, ApiKeys.DocumentId(id), ApplyKeyUpdate, _ => new { updated });
 
         StoredApiKey ApplyKeyUpdate(ClusterState state)
         {
@@ -121,7 +121,7 @@ public sealed partial class Rest
 
     private Task<RestReply> InvalidateApiKeysAsync(RestCall call)
     {
-        var caller = Known(call);
+        var caller = RequireCaller(call);
         var filter = ApiKeyFilter.Of(call);
         if (filter.IsOfAll)
             throw RestError.Invalid(

@@ -108,7 +108,7 @@ public sealed partial class Rest
     }
 
     private UpdateOutcome DeleteStreams(RestCall call, ClusterState state) =>
-        Each(Streams(state, call).SelectMany(stream => stream), index => model.DeleteIndex(call.Node, index.Name));
+        UpdateEach(Streams(state, call).SelectMany(stream => stream), index => model.DeleteIndex(call.Node, index.Name));
 
     private Task<RestReply> RollOverAsync(RestCall call)
     {

@@ -51,7 +51,7 @@ public sealed partial class Rest
     {
         var settingRemovals = PolicyRelatedSettings.ToDictionary(setting => setting, string? (_) => null);
         var response = new { has_failures = false, failed_indexes = Array.Empty<string>() };
-        return UpdateAsync(call, state => Each(Find(state, call), Remove), _ => response);
+        return UpdateAsync(call, state => UpdateEach(Find(state, call), Remove), _ => response);
 
         UpdateOutcome Remove(IndexState index)
         {

@@ -43,17 +43,17 @@ public sealed partial class Rest
         if (missing is not null && !ignoresMissing) throw RestError.IndexNotFound(missing);
 
         return state.Indices.Where(index =>
-            IsChosen(wanted, [index.Name, StreamOf(index), .. index.Outline.Aliases.Keys]));
+            SelectsAny(wanted, [index.Name, StreamOf(index), .. index.Outline.Aliases.Keys]));
     }
 
     /// <summary>Returns the indices that the request's path selects.</summary>
     private static IEnumerable<IndexState> Find(ClusterState state, RestCall call)
     {
-        var choice = new IndexExpression(call, call.Route!);
-        var missing = choice.ExplicitNames.FirstOrDefault(name => !IsNameInUse(state, name));
+        var expression = new IndexExpression(call, call.Route!);
+        var missing = expression.ExplicitNames.FirstOrDefault(name => !IsNameInUse(state, name));
         if (missing is not null) throw RestError.IndexNotFound(missing);
 
-        var indices = choice.Of(state).ToList();
+        var indices = expression.Of(state).ToList();
         if (call.Route!.NeedsOpen) indices.ForEach(RequireOpen);
         return indices;
     }
@@ -77,7 +77,8 @@ public sealed partial class Rest
         CheckName(name);
         var json = call.Json("settings", "mappings", "aliases");
         var settings = NewIndexSettings(call, json["settings"]);
-        var wait = WaitFor(call) ?? (settings.GetValueOrDefault("index.write.wait_for_active_shards") is { } own ? ParseWait(own) : 1);
+        var wait = WaitFor(call)
+            ?? (settings.GetValueOrDefault("index.write.wait_for_active_shards") is { } indexDefault ? ParseWait(indexDefault) : 1);
         await UpdateAsync(call, state =>
         {
             RequireFreeForIndex(state, name);
@@ -93,12 +94,12 @@ public sealed partial class Rest
 
     private static void RequireFreeForIndex(ClusterState state, string name)
     {
-        if (state.Index(name) is { } there)
+        if (state.Index(name) is { } existing)
             throw new RestError(
                 400,
                 "resource_already_exists_exception",
-                $"index [{name}/{there.Uuid}] already exists",
-                ("index_uuid", there.Uuid),
+                $"index [{name}/{existing.Uuid}] already exists",
+                ("index_uuid", existing.Uuid),
                 ("index", name));
         RefuseNameOfAlias(state, name);
         if (IsStream(state, name))
@@ -130,34 +131,36 @@ public sealed partial class Rest
     private UpdateOutcome CreateIndex(
         RestCall call, string name, Dictionary<string, string> settings, IndexOutline outline)
     {
-        var (shards, replicas) = TakeCounts(settings);
+        var (shards, replicas) = ExtractShardCounts(settings);
         settings.TryAdd(CreationDate, $"{world.UtcNow.ToUnixTimeMilliseconds()}");
-        var made = model.CreateIndex(call.Node, name, shards, replicas, settings, outline: outline);
-        return made is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
+        var created = model.CreateIndex(call.Node, name, shards, replicas, settings, outline: outline);
+        return created is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
     }
 
     /// <summary>Validates the settings of a new index or template, and returns them keyed by their full names.</summary>
     internal static Dictionary<string, string> NewIndexSettings(RestCall call, JsonNode? given)
     {
-        var settings = IndexChanges(given).Where(each => each.Value is not null).ToDictionary(each => each.Key, each => each.Value!);
+        var settings = FlattenIndexSettings(given)
+            .Where(each => each.Value is not null)
+            .ToDictionary(each => each.Key, each => each.Value!);
         foreach (var key in settings.Keys) CheckIndexSetting(call, key);
-        foreach (var (key, value) in settings) CheckPlacement(key, value);
-        TakeCounts(new(settings));
+        foreach (var (key, value) in settings) CheckAllocationSetting(key, value);
+        ExtractShardCounts(new(settings));
         if (settings.GetValueOrDefault("index.refresh_interval") is { } time and not "-1") RestCall.Time("index.refresh_interval", time);
         return settings;
     }
 
-    private static (int Shards, int Replicas) TakeCounts(Dictionary<string, string> settings)
+    private static (int Shards, int Replicas) ExtractShardCounts(Dictionary<string, string> settings)
     {
-        return (Take("index.number_of_shards", 1), Take("index.number_of_replicas", 0));
+        return (ExtractCount("index.number_of_shards", 1), ExtractCount("index.number_of_replicas", 0));
 
-        int Take(string key, int least) =>
+        int ExtractCount(string key, int minimum) =>
             !settings.Remove(key, out var text) ? 1
-            : int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value) && value >= least ? value
-            : throw RestError.Argument($"Failed to parse value [{text}] for setting [{key}] must be >= {least}");
+            : int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value) && value >= minimum ? value
+            : throw RestError.Argument($"Failed to parse value [{text}] for setting [{key}] must be >= {minimum}");
     }
 
-    private static Dictionary<string, string?> IndexChanges(JsonNode? settings) =>
+    private static Dictionary<string, string?> FlattenIndexSettings(JsonNode? settings) =>
         RestCall.Flatten(settings).ToDictionary(
             each => each.Key.StartsWith("index.", StringComparison.Ordinal) ? each.Key : $"index.{each.Key}", each => each.Value);
 
@@ -198,14 +201,14 @@ public sealed partial class Rest
             throw RestError.Argument($"Can't update non dynamic settings [[{key}]] for open indices [[{open.Name}/{open.Uuid}]]");
     }
 
-    private static void CheckPlacement(string key, string? value)
+    private static void CheckAllocationSetting(string key, string? value)
     {
         var valid = value is null || key switch
         {
             // The frozen tier accepts only partially mounted indices.
             IndexState.TierSetting => value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
                 .All(tier => tier is "data_content" or "data_hot" or "data_warm" or "data_cold"),
-            IndexState.MostPerNodeSetting => int.TryParse(value, CultureInfo.InvariantCulture, out var most) && most >= -1,
+            IndexState.MostPerNodeSetting => int.TryParse(value, CultureInfo.InvariantCulture, out var limit) && limit >= -1,
             ReplicaRange.Setting => value == "false" || ReplicaRange.Parse(value) is not null,
             _ => true,
         };
@@ -222,15 +225,15 @@ public sealed partial class Rest
     {
         RefuseWildcards(call);
         var names = call["index"]!;
-        foreach (var name in names.Split(',')) RefuseAlias(state, name);
+        foreach (var name in names.Split(',')) RequireConcreteIndex(state, name);
         var indices = Find(state, names, call.Flag("ignore_unavailable")).ToList();
         foreach (var index in indices)
             if (StreamOf(index) is { } stream && WriteIndex(state, stream) == index)
                 throw RestError.Argument($"index [{index.Name}] is the write index for data stream [{stream}] and cannot be deleted");
-        return Each(indices, index => model.DeleteIndex(call.Node, index.Name));
+        return UpdateEach(indices, index => model.DeleteIndex(call.Node, index.Name));
     }
 
-    private UpdateOutcome Each(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) => model.WithSingleSave(
+    private UpdateOutcome UpdateEach(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) => model.WithSingleSave(
         () => indices.ToArray().Select(change).FirstOrDefault(outcome => outcome != UpdateOutcome.Done, UpdateOutcome.Done));
 
     private SortedDictionary<string, string> AllSettings(IndexState index)
@@ -254,9 +257,9 @@ public sealed partial class Rest
     private Task<RestReply> PutIndexSettingsAsync(RestCall call)
     {
         var json = call.Json();
-        var changes = IndexChanges(json["settings"] ?? json);
+        var changes = FlattenIndexSettings(json["settings"] ?? json);
         var removals = TakeArchivedRemovals(changes);
-        foreach (var (key, value) in changes) CheckPlacement(key, value);
+        foreach (var (key, value) in changes) CheckAllocationSetting(key, value);
         return UpdateAsync(call, state =>
         {
             var indices = Find(state, call).ToArray();
@@ -265,7 +268,7 @@ public sealed partial class Rest
             if (changes.GetValueOrDefault(IndexState.WriteBlockSetting, "true") != "true")
                 all[IndexState.VerifiedSetting] = null;
             var byIndex = indices.ToDictionary(index => index, index => WithArchivedRemoved(index, all, removals));
-            return Each(indices, index => model.PutIndexSettings(call.Node, index, byIndex[index]));
+            return UpdateEach(indices, index => model.PutIndexSettings(call.Node, index, byIndex[index]));
         });
     }
 
@@ -279,7 +282,7 @@ public sealed partial class Rest
             state =>
             {
                 open = [.. Find(state, call).Where(index => changes.Any(each => index.Settings.GetValueOrDefault(each.Key) != each.Value))];
-                return Each(open, index => model.PutIndexSettings(call.Node, index, changes));
+                return UpdateEach(open, index => model.PutIndexSettings(call.Node, index, changes));
             },
             _ => new
             {
@@ -304,9 +307,9 @@ public sealed partial class Rest
     private object OnCopies(RestCall call, Action<StoredCopy> act)
     {
         var copies = Copies(View(call.Node), call).ToArray();
-        var reached = Array.FindAll(copies, copy => model.CanRead(call.Node, copy));
-        foreach (var copy in reached) act(copy.Stored!);
-        return new { _shards = new { total = copies.Length, successful = reached.Length, failed = 0 } };
+        var reachable = Array.FindAll(copies, copy => model.CanRead(call.Node, copy));
+        foreach (var copy in reachable) act(copy.Stored!);
+        return new { _shards = new { total = copies.Length, successful = reachable.Length, failed = 0 } };
     }
 
     // Lists the indices that the next major version does not support. The Upgrade Assistant uses this API.

@@ -21,7 +21,7 @@ public sealed partial class Rest
     /// Returns whether the terms of an index expression select any of the names. A <c>-name</c> term excludes a name that an earlier
     /// wildcard matched.
     /// </summary>
-    private static bool IsChosen(string[] terms, params string?[] names)
+    private static bool SelectsAny(string[] terms, params string?[] names)
     {
         var isChosen = terms is [['-', ..], ..];
         foreach (var term in terms)
@@ -45,16 +45,16 @@ public sealed partial class Rest
     private List<SnapshotIndex> IndicesToRestore(
         RestCall call, ClusterState state, JsonObject json, IReadOnlyList<SnapshotIndex> content, SnapshotState savedState)
     {
-        string[] terms = Names(json["indices"]) is { Length: > 0 } names ? names.Split(',') : ["*"];
+        string[] terms = JoinedNames(json["indices"]) is { Length: > 0 } names ? names.Split(',') : ["*"];
         var missing = terms.Where(IsExplicitName).Except(content.Select(index => index.Name)).Except(savedState.Streams!).ToList();
         if (missing.Count > 0 && $"{json["ignore_unavailable"]}" != "true") throw RestError.IndexNotFound(missing[0]);
 
         var restored = new List<SnapshotIndex>();
-        foreach (var index in content.Where(index => index.Name != SecurityDocuments.Index && !IsOfKibana(index.Name)))
+        foreach (var index in content.Where(index => index.Name != SecurityDocuments.Index && !IsKibanaIndex(index.Name)))
         {
             var parentStream = index.Outline is { IsOutsideStream: true } ? null : StreamOf(index.Name);
-            var stream = savedState.Streams!.FirstOrDefault(each => each == parentStream && IsChosen(terms, each));
-            if (stream is null && !IsChosen(terms, index.Name)) continue;
+            var stream = savedState.Streams!.FirstOrDefault(each => each == parentStream && SelectsAny(terms, each));
+            if (stream is null && !SelectsAny(terms, index.Name)) continue;
 
             var name = stream is null || !index.Name.StartsWith(BackingPrefix, StringComparison.Ordinal)
                 ? RestoredName(json, index.Name)
@@ -92,7 +92,7 @@ public sealed partial class Rest
 
     private static SnapshotIndex WithSettings(RestCall call, JsonObject json, SnapshotIndex index)
     {
-        var ignored = Names(json["ignore_index_settings"])?.Split(',') ?? [];
+        var ignored = JoinedNames(json["ignore_index_settings"])?.Split(',') ?? [];
         string[] unremovable = [.. FixedSettings, ReplicasSetting, ReplicaRange.Setting];
         if (ignored.Intersect(unremovable).FirstOrDefault() is { } requiredSetting)
             throw RestoreError(call, $"cannot remove setting [{requiredSetting}] on restore");
@@ -101,23 +101,23 @@ public sealed partial class Rest
             .ToDictionary(each => ArchivedIfUnknown(call, each.Key), each => each.Value);
         settings.TryAdd(ProvidedName, index.Name);
         settings[ReplicasSetting] = $"{index.Replicas}";
-        foreach (var (key, value) in IndexChanges(json["index_settings"]))
+        foreach (var (key, value) in FlattenIndexSettings(json["index_settings"]))
         {
             if (FixedSettings.Contains(key)) throw RestoreError(call, $"cannot modify setting [{key}] on restore");
 
             if (!IsUnknownSetting(call, key)) CheckIndexSetting(call, key);
-            CheckPlacement(key, value);
+            CheckAllocationSetting(key, value);
             if (value is null) settings.Remove(key);
             else settings[ArchivedIfUnknown(call, key)] = value;
         }
 
-        return index with { Replicas = TakeCounts(settings).Replicas, Settings = settings };
+        return index with { Replicas = ExtractShardCounts(settings).Replicas, Settings = settings };
     }
 
     /// <summary>
     /// Creates a restored index. A closed index with the same name is replaced in place: it keeps its UUID and gets a new history UUID.
     /// </summary>
-    private bool Create(ElasticsearchNode master, SnapshotIndex index, string snapshot, long startedMillis)
+    private bool CreateRestoredIndex(ElasticsearchNode master, SnapshotIndex index, string snapshot, long startedMillis)
     {
         var settings = index.Settings.ToDictionary();
         settings.TryAdd(CreationDate, $"{startedMillis}");

@@ -19,7 +19,7 @@ public sealed partial class Rest
         {
             indices =
                 from index in found
-                where IsChosen(terms, index.Name)
+                where SelectsAny(terms, index.Name)
                     && (!index.Outline.IsClosed || withClosed || terms.Contains(index.Name))
                 select new
                 {
@@ -31,7 +31,7 @@ public sealed partial class Rest
             aliases =
                 from index in found
                 from alias in index.Outline.Aliases.Keys
-                where IsChosen(terms, alias)
+                where SelectsAny(terms, alias)
                 group index.Name by alias into members
                 select new { name = members.Key, indices = members },
             data_streams = Streams(state, call).Select(stream => new
@@ -92,13 +92,14 @@ public sealed partial class Rest
             var (content, savedState) = (files.Read(master, repository, snapshot), files.ReadState(master, repository, snapshot));
             savedState = savedState with { Streams = StreamsOf(snapshot, savedState) };
             restored = [.. IndicesToRestore(call, state, json, content, savedState).Select(change)];
-            foreach (var same in restored.GroupBy(index => index.Name)) Check(call, state, [.. same]);
+            foreach (var sameName in restored.GroupBy(index => index.Name)) CheckRestoreTarget(call, state, [.. sameName]);
             RequireConsistentAliases(state, restored.ToDictionary(index => index.Name, index => index.Outline!));
             var (requested, features) = RequestedState(snapshot, savedState, call, json);
             if (features.Contains(KibanaFeature))
             {
-                foreach (var index in state.Indices.Select(each => each.Name).Where(IsOfKibana).ToList()) model.DeleteIndex(master, index);
-                restored.AddRange(content.Where(index => IsOfKibana(index.Name)));
+                foreach (var index in state.Indices.Select(each => each.Name).Where(IsKibanaIndex).ToList())
+                    model.DeleteIndex(master, index);
+                restored.AddRange(content.Where(index => IsKibanaIndex(index.Name)));
             }
             if (requested.Global is not null) LastGlobalRestoreMaster = master;
             if (requested.Security is not null)
@@ -108,7 +109,8 @@ public sealed partial class Rest
             }
             var outcome = model.RestoreState(master, requested);
             var isDone = outcome == UpdateOutcome.Done
-                && model.WithSingleSave(() => restored.TrueForAll(index => Create(master, index, snapshot.Name, savedState.StartedMillis)));
+                && model.WithSingleSave(() =>
+                    restored.TrueForAll(index => CreateRestoredIndex(master, index, snapshot.Name, savedState.StartedMillis)));
             return isDone ? outcome : UpdateOutcome.NoMaster;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });
@@ -119,7 +121,7 @@ public sealed partial class Rest
                 () => restored.TrueForAll(each => call.Node.Cluster?.Index(each.Name)?.Shards.All(shard => shard.Primary.Active) is true)
                     ? RestReply.Of(new { snapshot = new { snapshot = call["snapshot"], indices, shards } })
                     : null,
-                SnapshotLimit)
+                SnapshotTimeout)
             ?? throw RestError.NoMaster();
     }
 
@@ -127,17 +129,18 @@ public sealed partial class Rest
     private static (SnapshotState State, string[] Features) RequestedState(
         Snapshot snapshot, SnapshotState savedState, RestCall call, JsonObject json)
     {
-        var (global, named) = ((bool?)json["include_global_state"] == true, Names(json["feature_states"]) ?? "");
-        if (global && savedState.Global is null)
+        var (withGlobal, named) = ((bool?)json["include_global_state"] == true, JoinedNames(json["feature_states"]) ?? "");
+        if (withGlobal && savedState.Global is null)
             throw RestoreError(call, "cannot restore global state since the snapshot was created without global state");
-        var present = Features(snapshot, savedState).Select(feature => feature.Key);
-        string[] features = named switch { "" when global => [.. present], "" or "none" => [], _ => named.Split(',') };
-        if (features.Except(present).Any()) throw RestoreError(call, $"requested feature states [[{named}]] are not present in snapshot");
+        var savedFeatures = Features(snapshot, savedState).Select(feature => feature.Key);
+        string[] features = named switch { "" when withGlobal => [.. savedFeatures], "" or "none" => [], _ => named.Split(',') };
+        if (features.Except(savedFeatures).Any())
+            throw RestoreError(call, $"requested feature states [[{named}]] are not present in snapshot");
         var security = features.Contains(SecurityFeature) ? savedState.Security : null;
-        return (savedState with { Global = global ? savedState.Global : null, Security = security }, features);
+        return (savedState with { Global = withGlobal ? savedState.Global : null, Security = security }, features);
     }
 
-    private static void Check(RestCall call, ClusterState state, SnapshotIndex[] sameNameIndices)
+    private static void CheckRestoreTarget(RestCall call, ClusterState state, SnapshotIndex[] sameNameIndices)
     {
         var name = sameNameIndices[0].Name;
         if (sameNameIndices.Length > 1) throw RestoreError(call, $"indices are renamed into the same index [{name}]");

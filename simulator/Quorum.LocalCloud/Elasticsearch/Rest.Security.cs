@@ -10,12 +10,12 @@ public sealed partial class Rest
 {
     private static IEnumerable<string> ReservedUsers => SecurityDocuments.BuiltInUsers.Keys;
 
-    private static Caller Known(RestCall call) =>
+    private static Caller RequireCaller(RestCall call) =>
         call.Caller ?? throw RestError.Argument($"no handler found for uri [{call.Path}] and method [{call.Method}]");
 
     private static object Authenticated(RestCall call)
     {
-        var caller = Known(call);
+        var caller = RequireCaller(call);
         if (caller.Key is not null) return DescribeKeyAuthentication(caller.Key);
         var realm = ReservedUsers.Contains(caller.Name)
             ? new { name = "reserved", type = "reserved" }
@@ -34,20 +34,20 @@ public sealed partial class Rest
 
     private static object OwnPrivileges(RestCall call)
     {
-        if (Known(call).LimitedBy is not null)
+        if (RequireCaller(call).LimitedBy is not null)
             throw RestError.Argument("Cannot retrieve privileges for API keys with assigned role descriptors.");
-        var roles = Known(call).Rights;
+        var roles = RequireCaller(call).Rights;
         return new
         {
             cluster = roles.SelectMany(role => role.Cluster).Distinct(),
             global = Array.Empty<object>(),
-            indices = roles.SelectMany(role => role.Indices).Select(Shown),
+            indices = roles.SelectMany(role => role.Indices).Select(DescribeIndexRights),
             applications = roles.SelectMany(role => role.Applications as JsonArray ?? []),
             run_as = roles.SelectMany(role => role.RunAs).Distinct(),
         };
     }
 
-    private static object Shown(StoredIndexRights index) =>
+    private static object DescribeIndexRights(StoredIndexRights index) =>
         new { names = index.Names, privileges = index.Privileges, allow_restricted_indices = index.AllowRestrictedIndices };
 
     private static object User(RestCall call, ClusterState state) =>
@@ -56,18 +56,18 @@ public sealed partial class Rest
             {
                 username = name,
                 roles = user.Roles,
-                metadata = ReservedUsers.Contains(name) ? SecurityDocuments.Reserved : user.Metadata ?? new JsonObject(),
+                metadata = ReservedUsers.Contains(name) ? SecurityDocuments.ReservedMetadata : user.Metadata ?? new JsonObject(),
                 enabled = user.Enabled,
             });
 
     private static object Role(RestCall call, ClusterState state) =>
         SecurityListing(call, state, SecurityDocuments.RoleId(""), ReservedRoles.All.Keys, name =>
-            SecurityDocuments.Role(state, name) is not { } role ? null : ShownRole(role));
+            SecurityDocuments.Role(state, name) is not { } role ? null : DescribeRole(role));
 
-    private static object ShownRole(StoredRole role) => new
+    private static object DescribeRole(StoredRole role) => new
     {
         cluster = role.Cluster,
-        indices = role.Indices.Select(Shown),
+        indices = role.Indices.Select(DescribeIndexRights),
         applications = role.Applications ?? new JsonArray(),
         run_as = role.RunAs,
         metadata = role.Metadata ?? new JsonObject(),
@@ -80,79 +80,81 @@ public sealed partial class Rest
 
     /// <summary>Returns the users or roles that the request's path specifies, or all of them if the path has no name.</summary>
     private static RestReply SecurityListing(
-        RestCall call, ClusterState state, string prefix, IEnumerable<string> reserved, Func<string, object?> show)
+        RestCall call, ClusterState state, string prefix, IEnumerable<string> reserved, Func<string, object?> describe)
     {
-        Known(call);
+        RequireCaller(call);
         RequireSecurityIndex(state);
         var stored = state.Security.Keys.Where(id => id.StartsWith(prefix, StringComparison.Ordinal)).Select(id => id[prefix.Length..]);
         var found = (call["name"]?.Split(',') ?? reserved.Concat(stored)).Distinct()
-            .Select(name => (name, shown: show(name))).Where(each => each.shown is not null).ToDictionary();
+            .Select(name => (name, shown: describe(name))).Where(each => each.shown is not null).ToDictionary();
         return RestReply.Of(found, found.Count > 0 ? 200 : 404);
     }
 
     private Task<RestReply> PutUserAsync(RestCall call)
     {
-        var caller = Known(call);
+        var caller = RequireCaller(call);
         var name = call["name"]!;
         if (ReservedUsers.Contains(name)) throw RestError.Argument($"user [{name}] is reserved and only the password can be changed");
         CheckSecurityName("User", name);
 
         var body = call.Json("password", "roles", "metadata", "enabled");
-        RequireKind(body, "enabled", "boolean", JsonValueKind.True, JsonValueKind.False);
-        RequireKind(body, "metadata", "object", JsonValueKind.Object);
+        RequireJsonKind(body, "enabled", "boolean", JsonValueKind.True, JsonValueKind.False);
+        RequireJsonKind(body, "metadata", "object", JsonValueKind.Object);
         var password = Password(body);
         var roles = RolesOfUser(body);
         var enabled = (bool?)body["enabled"] ?? true;
         if (!enabled && caller.Key is null && caller.Name == name)
             throw RestError.Invalid("native and reserved realm users may not update the enabled status of their own account");
 
-        return PutAsync(call, SecurityDocuments.UserId(name), state =>
+        return PutSecurityAsync(call, SecurityDocuments.UserId(name), state =>
         {
-            var present = SecurityDocuments.User(state, name);
-            var user = password is not null ? StoredUser.Make(password, roles, enabled)
-                : present is not null ? present with { Roles = roles, Enabled = enabled }
+            var existing = SecurityDocuments.User(state, name);
+            var user = password is not null ? StoredUser.Create(password, roles, enabled)
+                : existing is not null ? existing with { Roles = roles, Enabled = enabled }
                 : throw RestError.Invalid("password must be specified unless you are updating an existing user");
             return user with { Metadata = SecurityMetadata(body) };
-        }, known => new { created = !known });
+        }, existed => new { created = !existed });
     }
 
     private Task<RestReply> PutPasswordAsync(RestCall call)
     {
-        Known(call);
+        RequireCaller(call);
         var name = call["name"]!;
         var password = Password(call.Json("password")) ?? throw RestError.Invalid("password is missing");
-        return PutAsync(call, SecurityDocuments.UserId(name), state =>
+        return PutSecurityAsync(call, SecurityDocuments.UserId(name), state =>
         {
-            var present = SecurityDocuments.User(state, name) ?? throw RestError.Invalid("user must exist in order to change password");
-            return StoredUser.Make(password, present.Roles, present.Enabled) with { Metadata = present.Metadata };
+            var existing = SecurityDocuments.User(state, name) ?? throw RestError.Invalid("user must exist in order to change password");
+            return StoredUser.Create(password, existing.Roles, existing.Enabled) with { Metadata = existing.Metadata };
         }, _ => new { });
     }
 
     private Task<RestReply> DeleteUserAsync(RestCall call)
     {
-        Known(call);
+        RequireCaller(call);
         if (ReservedUsers.Contains(call["name"])) throw RestError.Argument("user is reserved and cannot be deleted");
         var id = SecurityDocuments.UserId(call["name"]!);
-        return PutAsync(call, id, _ => null, known => RestReply.Of(new { found = known }, known ? 200 : 404));
+        return PutSecurityAsync(call, id, _ => null, existed => RestReply.Of(new { found = existed }, existed ? 200 : 404));
     }
 
     private Task<RestReply> PutRoleAsync(RestCall call)
     {
-        Known(call);
+        RequireCaller(call);
         if (ReservedRoles.All.ContainsKey(call["name"]!))
             throw RestError.Invalid($"Role [{call["name"]}] is reserved and may not be used.");
         CheckSecurityName("Role", call["name"]!);
         var role = ReadRole(call, call["name"]!, call.Json());
-        return PutAsync(call, SecurityDocuments.RoleId(call["name"]!), _ => role, known => new { role = new { created = !known } });
+        return PutSecurityAsync(
+            call, SecurityDocuments.RoleId(call["name"]!), _ => role, existed => new { role = new { created = !existed } });
     }
 
     /// <summary>Parses and validates a role, or a role descriptor of an API key.</summary>
     private static StoredRole ReadRole(RestCall call, string name, JsonObject body)
     {
-        string[] onlyKept = ["global", "remote_indices", "remote_cluster"];
-        string[] fields = ["cluster", "indices", "metadata", "description", "applications", "run_as", "transient_metadata", .. onlyKept];
+        string[] storedOnlyFields = ["global", "remote_indices", "remote_cluster"];
+        string[] fields =
+            ["cluster", "indices", "metadata", "description", "applications", "run_as", "transient_metadata", .. storedOnlyFields];
         if (body.FirstOrDefault(field => !fields.Contains(field.Key)).Key is { } unknown) throw RestError.NotModelled(call, unknown);
-        foreach (var field in onlyKept.Where(body.ContainsKey)) call.StoresOnly($"a role's {field}");
+        foreach (var field in storedOnlyFields.Where(body.ContainsKey)) call.StoresOnly($"a role's {field}");
         if ((body["indices"] as JsonArray ?? []).Any(NeedsPaidLicence))
             throw new RestError(403, "security_exception", "current license is non-compliant for [field and document level security]");
         var indices = (body["indices"] as JsonArray ?? []).Select(index => new StoredIndexRights(
@@ -181,10 +183,11 @@ public sealed partial class Rest
 
     private Task<RestReply> DeleteRoleAsync(RestCall call)
     {
-        Known(call);
+        RequireCaller(call);
         var name = call["name"]!;
         if (ReservedRoles.All.ContainsKey(name)) throw RestError.Argument($"role [{name}] is reserved and cannot be deleted");
-        return PutAsync(call, SecurityDocuments.RoleId(name), _ => null, known => RestReply.Of(new { found = known }, known ? 200 : 404));
+        return PutSecurityAsync(
+            call, SecurityDocuments.RoleId(name), _ => null, existed => RestReply.Of(new { found = existed }, existed ? 200 : 404));
     }
 
     /// <summary>
@@ -217,19 +220,19 @@ public sealed partial class Rest
         list is JsonValue ? [$"{list}"] : [.. (list as JsonArray ?? []).Select(text => $"{text}")];
 
     /// <param name="document">Returns the document to store, or null to delete the document.</param>
-    /// <param name="answer">Builds the response. Its argument is true if a document with this id already existed.</param>
-    private Task<RestReply> PutAsync(RestCall call, string id, Func<ClusterState, object?> document, Func<bool, object> answer)
+    /// <param name="toResponse">Builds the response. Its argument is true if a document with this id already existed.</param>
+    private Task<RestReply> PutSecurityAsync(RestCall call, string id, Func<ClusterState, object?> document, Func<bool, object> toResponse)
     {
-        var known = false;
+        var existed = false;
         return UpdateAsync(
             call,
             state =>
             {
                 RequireSecurityIndex(state);
                 if (id == SecurityDocuments.UserId(SecurityDocuments.Elastic)) securities.ClearCaches();
-                known = state.Security.ContainsKey(id);
+                existed = state.Security.ContainsKey(id);
                 return model.PutSecurity(call.Node, id, document(state) is { } value ? SecurityDocuments.Text(value) : null);
             },
-            _ => answer(known));
+            _ => toResponse(existed));
     }
 }

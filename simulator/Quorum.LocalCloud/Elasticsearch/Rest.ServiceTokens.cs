@@ -19,7 +19,7 @@ public sealed partial class Rest
 
     private static object ListTokens(RestCall call, ClusterState state)
     {
-        Known(call);
+        RequireCaller(call);
         RequireSecurityIndex(state);
         var tokens = state.Security.Keys.Where(id => id.StartsWith(ServiceTokens.IdPrefix, StringComparison.Ordinal))
             .ToDictionary(id => id[ServiceTokens.IdPrefix.Length..], _ => new { });
@@ -35,11 +35,11 @@ public sealed partial class Rest
 
     private Task<RestReply> CreateTokenAsync(RestCall call)
     {
-        Known(call);
+        RequireCaller(call);
         var name = call["name"]!;
         if (!TokenNamePattern.IsMatch(name)) throw RestError.Invalid($"invalid service token name [{name}]");
         var (id, (value, document)) = (ServiceTokens.IdPrefix + name, ServiceTokens.Create(name));
-        return PutAsync(
+        return PutSecurityAsync(
             call,
             id,
             state => state.Security.ContainsKey(id)
@@ -50,9 +50,9 @@ public sealed partial class Rest
 
     private Task<RestReply> DeleteTokenAsync(RestCall call)
     {
-        Known(call);
+        RequireCaller(call);
         var id = ServiceTokens.IdPrefix + call["name"];
-        return PutAsync(call, id, _ => null, existed => RestReply.Of(new { found = existed }, existed ? 200 : 404));
+        return PutSecurityAsync(call, id, _ => null, existed => RestReply.Of(new { found = existed }, existed ? 200 : 404));
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9-][A-Za-z0-9_-]{0,255}\z")]

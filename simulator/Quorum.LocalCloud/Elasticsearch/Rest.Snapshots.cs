@@ -8,9 +8,9 @@ namespace Quorum.LocalCloud.Elasticsearch;
 public sealed partial class Rest
 {
     internal static readonly TimeSpan SnapshotDuration = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan SnapshotLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(1);
 
-    private const int MostMetadataBytes = 1024, SortKeyDigits = 15;
+    private const int MaxMetadataBytes = 1024, SortKeyDigits = 15;
     private static readonly ElasticsearchVersion FirstWithoutIndexNames = new(8, 3, 0);
 
     /// <summary>The features whose state a simulated snapshot can contain.</summary>
@@ -37,15 +37,15 @@ public sealed partial class Rest
         var (name, json) = (call["repository"]!, call.Json("type", "settings"));
         var type = $"{json["type"] ?? throw RestError.Invalid("type is missing")}";
         if (type is not ("fs" or "s3")) throw RestError.NotModelled(call, $"repository type {type}");
-        var where = type == "s3" ? "bucket" : "location";
+        var locationKey = type == "s3" ? "bucket" : "location";
         var settings = RestCall.Flatten(json["settings"]).Where(each => each.Value is not null).ToDictionary(e => e.Key, e => e.Value!);
         foreach (var key in settings.Keys)
-            if (key != where
+            if (key != locationKey
                 && !(type == "s3" && key is "base_path" or "region" or "endpoint" or "canned_acl")
                 && key is not ("readonly" or "compress" or "chunk_size" or "max_snapshot_bytes_per_sec" or "max_restore_bytes_per_sec"))
                 throw RestError.NotModelled(call, $"repository setting {key}");
-        if (!settings.ContainsKey(where))
-            throw new RestError(500, "repository_exception", $"[{name}] failed to create repository: missing {where}");
+        if (!settings.ContainsKey(locationKey))
+            throw new RestError(500, "repository_exception", $"[{name}] failed to create repository: missing {locationKey}");
         var repository = new SnapshotRepository(name, type, settings);
         SnapshotFiles.CheckLocation(call.Node, repository);
         return UpdateAsync(call, state =>
@@ -100,8 +100,8 @@ public sealed partial class Rest
 
         // The token for the next page is the sort key of this page's last snapshot, so paging works even if that snapshot is deleted.
         var isDescending = call.Query("order") == "desc";
-        var placed = FindSnapshots(call, state).Select(each => (each.Repository, each.Snapshot, Place: PlaceOf(each)));
-        var found = placed.OrderBy(each => each.Place, StringComparer.Ordinal).ToList();
+        var withSortKeys = FindSnapshots(call, state).Select(each => (each.Repository, each.Snapshot, Place: SortKeyOf(each)));
+        var found = withSortKeys.OrderBy(each => each.Place, StringComparer.Ordinal).ToList();
         if (call.Query("from_sort_value") is { } from)
         {
             if (call.Query("after") is not null) throw RestError.Invalid("can't use after and from_sort_value simultaneously");
@@ -118,20 +118,22 @@ public sealed partial class Rest
         var page = rest.Take(int.TryParse(call.Query("size"), out var size) && size > 0 ? size : rest.Count).ToList();
         return new
         {
-            snapshots = page.ConvertAll(each => Shown(call, each.Repository, each.Snapshot)),
+            snapshots = page.ConvertAll(each => DescribeSnapshot(call, each.Repository, each.Snapshot)),
             next = page.Count < rest.Count ? page[^1].Place : null,
             total = found.Count,
             remaining = rest.Count - page.Count,
         };
 
-        string PlaceOf((SnapshotRepository Repository, Snapshot Snapshot) each) =>
+        string SortKeyOf((SnapshotRepository Repository, Snapshot Snapshot) each) =>
             $"{files.ReadState(call.Node, each.Repository, each.Snapshot).StartedMillis:D15}-{each.Snapshot.Name}";
     }
 
-    private object Shown(RestCall call, SnapshotRepository repository, Snapshot snapshot)
+    private object DescribeSnapshot(RestCall call, SnapshotRepository repository, Snapshot snapshot)
     {
-        var (ended, kept) = (snapshot.EndedAt, files.ReadState(call.Node, repository, snapshot));
-        var failures = kept.Lacking.SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard }).ToList();
+        var (ended, savedState) = (snapshot.EndedAt, files.ReadState(call.Node, repository, snapshot));
+        var failures = savedState.Lacking
+            .SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard })
+            .ToList();
         var failed = failures.Count;
 
         // The model's clock restarts with each process. For a snapshot from an earlier process, its start and end times on that clock are
@@ -146,23 +148,23 @@ public sealed partial class Rest
             indices = call.Flag("index_names", true) ? snapshot.Indices : null,
             index_details = !call.Flag("index_details") ? null : files.Read(call.Node, repository, snapshot).ToDictionary(
                 index => index.Name, index => new { shard_count = index.Documents.Count, size_in_bytes = ClusterModel.BytesOf(index) }),
-            data_streams = StreamsOf(snapshot, kept),
-            include_global_state = kept.Global is not null,
-            feature_states = Features(snapshot, kept).Select(feature => new { feature_name = feature.Key, indices = feature }),
+            data_streams = StreamsOf(snapshot, savedState),
+            include_global_state = savedState.Global is not null,
+            feature_states = Features(snapshot, savedState).Select(feature => new { feature_name = feature.Key, indices = feature }),
             state = ended is null ? "IN_PROGRESS" : failed > 0 ? "PARTIAL" : "SUCCESS",
-            start_time = Iso(DateTimeOffset.FromUnixTimeMilliseconds(kept.StartedMillis) - world.Epoch),
-            start_time_in_millis = kept.StartedMillis,
-            end_time_in_millis = ended is null ? 0 : kept.StartedMillis + duration,
+            start_time = Iso(DateTimeOffset.FromUnixTimeMilliseconds(savedState.StartedMillis) - world.Epoch),
+            start_time_in_millis = savedState.StartedMillis,
+            end_time_in_millis = ended is null ? 0 : savedState.StartedMillis + duration,
             duration_in_millis = duration,
             failures,
             shards = new { total = snapshot.Shards, failed, successful = ended is null ? 0 : snapshot.Shards - failed },
-            metadata = MetadataOf(snapshot, kept),
+            metadata = MetadataOf(snapshot, savedState),
         };
     }
 
-    private static JsonNode? MetadataOf(Snapshot snapshot, SnapshotState kept)
+    private static JsonNode? MetadataOf(Snapshot snapshot, SnapshotState savedState)
     {
-        var metadata = JsonNode.Parse(kept.Metadata ?? "null");
+        var metadata = JsonNode.Parse(savedState.Metadata ?? "null");
         if (snapshot.Policy is null) return metadata;
 
         metadata ??= new JsonObject();
@@ -171,12 +173,12 @@ public sealed partial class Rest
     }
 
     /// <summary>Returns the indices of each feature state in the snapshot.</summary>
-    private static ILookup<string, string> Features(Snapshot snapshot, SnapshotState kept) =>
-        snapshot.Indices.Where(IsOfKibana)
-            .Concat(kept.Security is null ? [] : [SecurityDocuments.Index])
-            .ToLookup(index => IsOfKibana(index) ? KibanaFeature : SecurityFeature);
+    private static ILookup<string, string> Features(Snapshot snapshot, SnapshotState savedState) =>
+        snapshot.Indices.Where(IsKibanaIndex)
+            .Concat(savedState.Security is null ? [] : [SecurityDocuments.Index])
+            .ToLookup(index => IsKibanaIndex(index) ? KibanaFeature : SecurityFeature);
 
-    private static bool IsOfKibana(string index) => index.StartsWith(".kibana_", StringComparison.Ordinal);
+    private static bool IsKibanaIndex(string index) => index.StartsWith(".kibana_", StringComparison.Ordinal);
 
     private object SnapshotStatus(RestCall call, ClusterState state) =>
         new { snapshots = FindSnapshots(call, state).Select(each => StatusOf(state, each.Repository, each.Snapshot)) };
@@ -189,13 +191,13 @@ public sealed partial class Rest
         var shards = state.ShardSnapshots.FindAll(each => each.Snapshot == snapshot);
         var unsaved = shards.Count(each => each.Done(model.Now) < 1);
         var copied = (long)shards.Sum(each => each.Shard.Bytes * each.Done(model.Now));
-        var runs = snapshot.EndedAt is null;
+        var isRunning = snapshot.EndedAt is null;
         return new
         {
             snapshot = snapshot.Name,
             repository = repository.Name,
             uuid = snapshot.Uuid,
-            state = runs ? "STARTED" : "SUCCESS",
+            state = isRunning ? "STARTED" : "SUCCESS",
             shards_stats = new
             {
                 initializing = 0,
@@ -205,12 +207,12 @@ public sealed partial class Rest
                 failed = 0,
                 total = snapshot.Shards,
             },
-            stats = !runs ? null : new
+            stats = !isRunning ? null : new
             {
                 incremental = new { file_count = shards.Count, size_in_bytes = shards.Sum(each => each.Shard.Bytes) },
                 processed = unsaved == 0 ? null : new { file_count = shards.Count - unsaved, size_in_bytes = copied },
             },
-            indices = !runs ? null : shards.GroupBy(each => each.Shard.Index.Name).ToDictionary(index => index.Key, Stages),
+            indices = !isRunning ? null : shards.GroupBy(each => each.Shard.Index.Name).ToDictionary(index => index.Key, Stages),
         };
 
         object Stages(IEnumerable<ShardSnapshot> index) => new { shards = index.ToDictionary(each => $"{each.Shard.Number}", Stage) };
@@ -223,8 +225,8 @@ public sealed partial class Rest
         var name = call["snapshot"]!;
         var json = call.Json(
             "indices", "include_global_state", "feature_states", "ignore_unavailable", "metadata", "partial");
-        if (System.Text.Encoding.UTF8.GetByteCount(json["metadata"]?.ToJsonString() ?? "") > MostMetadataBytes)
-            throw RestError.Invalid($"metadata must be smaller than {MostMetadataBytes} bytes");
+        if (System.Text.Encoding.UTF8.GetByteCount(json["metadata"]?.ToJsonString() ?? "") > MaxMetadataBytes)
+            throw RestError.Invalid($"metadata must be smaller than {MaxMetadataBytes} bytes");
         await UpdateAsync(call, state =>
         {
             var repository = Repository(call, state);
@@ -241,9 +243,9 @@ public sealed partial class Rest
                 call,
                 () => call.Node.Cluster!.Repositories.GetValueOrDefault(call["repository"]!) is { } repository
                     && repository.Snapshots.Find(each => each.Name == name) is { EndedAt: not null } done
-                        ? RestReply.Of(new { snapshot = Shown(call, repository, done) })
+                        ? RestReply.Of(new { snapshot = DescribeSnapshot(call, repository, done) })
                         : null,
-                SnapshotLimit)
+                SnapshotTimeout)
             ?? throw RestError.NoMaster();
     }
 
@@ -260,18 +262,18 @@ public sealed partial class Rest
         string? policy,
         JsonObject? request)
     {
-        var wanted = Names(request?["indices"]) is { Length: > 0 } names ? names : "*";
+        var wanted = JoinedNames(request?["indices"]) is { Length: > 0 } names ? names : "*";
         var withGlobal = (bool?)request?["include_global_state"] != false;
-        var features = Names(request?["feature_states"]) is { Length: > 0 } named ? named.Split(',') : null;
-        var ordinary = Find(state, wanted, $"{request?["ignore_unavailable"]}" == "true").ToHashSet();
+        var features = JoinedNames(request?["feature_states"]) is { Length: > 0 } named ? named.Split(',') : null;
+        var requestedIndices = Find(state, wanted, $"{request?["ignore_unavailable"]}" == "true").ToHashSet();
         var indices = state.Indices.FindAll(index => index.Name switch
         {
-            SecurityDocuments.Index => Saves(SecurityFeature),
-            var other when IsOfKibana(other) => Saves(KibanaFeature),
-            _ => ordinary.Contains(index),
+            SecurityDocuments.Index => IncludesFeature(SecurityFeature),
+            var other when IsKibanaIndex(other) => IncludesFeature(KibanaFeature),
+            _ => requestedIndices.Contains(index),
         });
         var streams = indices.Select(StreamOf).OfType<string>().Distinct()
-            .Where(each => IsChosen(wanted.Split(','), each));
+            .Where(each => SelectsAny(wanted.Split(','), each));
         var missing = indices.Where(index => Array.Exists(index.Shards, shard => !shard.Primary.Active)).ToArray();
         if (missing.Length > 0 && (bool?)request?["partial"] != true)
             throw new RestError(
@@ -282,12 +284,12 @@ public sealed partial class Rest
         if (state.Master is not { } master
             || model.StartSnapshot(master, repository.Name, name, DurationOf(repository, indices), indices, policy) is not { } started)
             return null;
-        var kept = ClusterModel.StateOf(state);
-        files.Save(master, repository, started, ClusterModel.Content(indices), kept with
+        var savedState = ClusterModel.StateOf(state);
+        files.Save(master, repository, started, ClusterModel.SnapshotContent(indices), savedState with
         {
             Metadata = request?["metadata"]?.ToJsonString(),
-            Global = withGlobal ? kept.Global : null,
-            Security = Saves(SecurityFeature) && !SecurityDocuments.AreUnavailable(state) ? kept.Security : null,
+            Global = withGlobal ? savedState.Global : null,
+            Security = IncludesFeature(SecurityFeature) && !SecurityDocuments.AreUnavailable(state) ? savedState.Security : null,
             Streams = [.. streams],
             Lacking = missing.ToDictionary(
                 index => index.Name, index => index.Shards.Where(shard => !shard.Primary.Active).Select(shard => shard.Number).ToArray()),
@@ -295,7 +297,7 @@ public sealed partial class Rest
         return started;
 
         // Unless the request lists feature states, a snapshot that includes the global state also includes all feature states.
-        bool Saves(string feature) => features?.Contains(feature) ?? withGlobal;
+        bool IncludesFeature(string feature) => features?.Contains(feature) ?? withGlobal;
     }
 
     /// <summary>
@@ -311,8 +313,8 @@ public sealed partial class Rest
 
     private UpdateOutcome DeleteSnapshot(RestCall call, ClusterState state)
     {
-        var gone = FindSnapshots(call, state).ToArray();
-        foreach (var (repository, snapshot) in gone)
+        var toDelete = FindSnapshots(call, state).ToArray();
+        foreach (var (repository, snapshot) in toDelete)
         {
             SnapshotFiles.RequireWritable(repository);
             if (model.DeleteSnapshot(call.Node, repository, snapshot) != UpdateOutcome.Done) return UpdateOutcome.NoMaster;
@@ -322,5 +324,5 @@ public sealed partial class Rest
     }
 
     // Accepts both forms of a list of names: "a,b" and ["a","b"].
-    private static string? Names(JsonNode? names) => names is JsonArray list ? string.Join(',', list) : names?.ToString();
+    private static string? JoinedNames(JsonNode? names) => names is JsonArray list ? string.Join(',', list) : names?.ToString();
 }

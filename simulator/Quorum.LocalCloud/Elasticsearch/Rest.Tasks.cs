@@ -6,13 +6,13 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // The _tasks API. The only tasks that are modelled are writes that wait for a shard.
 public sealed partial class Rest
 {
-    private const string ShardWrite = $"{Bulk}[s]";
+    private const string ShardBulkAction = $"{Bulk}[s]";
 
     private readonly ConcurrentDictionary<long, WriteTask> _writeTasks = new();
     private long _lastTaskId;
 
     /// <param name="Shard">Returns the shard that the write goes to, or null before the first attempt to write.</param>
-    private sealed record WriteTask(ElasticsearchNode Node, DateTimeOffset Began, Func<ShardGroup?> Shard);
+    private sealed record WriteTask(ElasticsearchNode Node, DateTimeOffset StartedAt, Func<ShardGroup?> Shard);
 
     private async Task<T> TrackWriteTaskAsync<T>(RestCall call, Func<ShardGroup?> shard, Task<T> pendingWrite)
     {
@@ -30,8 +30,8 @@ public sealed partial class Rest
 
     private object ListTasks(RestCall call)
     {
-        if (call.Query("actions") != ShardWrite || call.Query("group_by") != "none")
-            throw RestError.NotModelled(call, $"anything but actions={ShardWrite}&group_by=none");
+        if (call.Query("actions") != ShardBulkAction || call.Query("group_by") != "none")
+            throw RestError.NotModelled(call, $"anything but actions={ShardBulkAction}&group_by=none");
 
         var tasks =
             from task in _writeTasks
@@ -42,10 +42,10 @@ public sealed partial class Rest
                 node = task.Value.Node.Id,
                 id = task.Key,
                 type = "transport",
-                action = ShardWrite,
+                action = ShardBulkAction,
                 description = call.Flag("detailed") ? $"requests[1], index[{shard.Index.Name}][{shard.Number}]" : null,
-                start_time_in_millis = task.Value.Began.ToUnixTimeMilliseconds(),
-                running_time_in_nanos = (long)(world.Time.GetUtcNow() - task.Value.Began).TotalNanoseconds,
+                start_time_in_millis = task.Value.StartedAt.ToUnixTimeMilliseconds(),
+                running_time_in_nanos = (long)(world.Time.GetUtcNow() - task.Value.StartedAt).TotalNanoseconds,
                 cancellable = false,
                 headers = new { },
             };

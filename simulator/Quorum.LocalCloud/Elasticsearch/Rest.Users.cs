@@ -21,12 +21,12 @@ public sealed partial class Rest
 
     private Task<RestReply> EnableUserAsync(RestCall call)
     {
-        Known(call);
+        RequireCaller(call);
         var name = call["name"]!;
         if (name == call.Caller?.Name)
             throw RestError.Argument("users may not update the enabled status of their own account");
 
-        return PutAsync(call, SecurityDocuments.UserId(name), WithEnabledFlag, _ => new { });
+        return PutSecurityAsync(call, SecurityDocuments.UserId(name), WithEnabledFlag, _ => new { });
 
         StoredUser WithEnabledFlag(ClusterState state)
         {
@@ -39,7 +39,7 @@ public sealed partial class Rest
     /// <returns>The password, or null if the request body has no password.</returns>
     private static string? Password(JsonObject body)
     {
-        RequireKind(body, "password", "string", JsonValueKind.String);
+        RequireJsonKind(body, "password", "string", JsonValueKind.String);
 
         var password = (string?)body["password"];
         return password is { Length: < MinPasswordLength }
@@ -59,7 +59,7 @@ public sealed partial class Rest
         return roles;
     }
 
-    private static void RequireKind(JsonObject body, string field, string type, params JsonValueKind[] kinds)
+    private static void RequireJsonKind(JsonObject body, string field, string type, params JsonValueKind[] kinds)
     {
         if (body.TryGetPropertyValue(field, out var value) && !kinds.Contains(value?.GetValueKind() ?? JsonValueKind.Null))
             throw RestError.Parse($"expected field [{field}] to be of type {type}");

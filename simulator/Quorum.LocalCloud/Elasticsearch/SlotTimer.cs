@@ -13,9 +13,9 @@ namespace Quorum.LocalCloud.Elasticsearch;
 internal sealed class SlotTimer(World world, SimulatedNodes nodes)
 {
     /// <summary>Fixed metric values that are typical of a new instance. Neither load nor the disk usage of images is simulated.</summary>
-    private const int RootDiskPercent = 15, BorrowedCredits = 10, ProcessorPercent = 5;
+    private const int RootDiskPercent = 15, SurplusCpuCredits = 10, CpuPercent = 5;
 
-    private const int RealPeriodSeconds = 300, VeryOld = 99_999;
+    private const int RealPeriodSeconds = 300, NoSnapshotAge = 99_999;
     private const string Backup = "quorum-backup";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
@@ -40,56 +40,57 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     {
         var group = world.Get<Inventory>().Groups.GetValueOrDefault(instance.Group)?.Name ?? $"{instance.Cluster}-{instance.Slot}";
         Put(Alarm.MetricKey("AWS/AutoScaling", "GroupInServiceInstances", [("AutoScalingGroupName", group)]), 1);
-        Put(Alarm.MetricKey("AWS/EC2", "CPUUtilization", [("AutoScalingGroupName", group)]), ProcessorPercent);
+        Put(Alarm.MetricKey("AWS/EC2", "CPUUtilization", [("AutoScalingGroupName", group)]), CpuPercent);
         if (instance.Type.StartsWith('t'))
         {
             Put(Alarm.MetricKey("AWS/EC2", "CPUCreditBalance", [("AutoScalingGroupName", group)]), 0);
-            Put(Alarm.MetricKey("AWS/EC2", "CPUSurplusCreditBalance", [("AutoScalingGroupName", group)]), BorrowedCredits);
+            Put(Alarm.MetricKey("AWS/EC2", "CPUSurplusCreditBalance", [("AutoScalingGroupName", group)]), SurplusCpuCredits);
         }
         nodes.LogDiscovery(instance.Address);
-        OfSlot("RootDiskUsedPercent", RootDiskPercent);
-        OfSlot("VolumeFaults", CannotReadItsVolume(instance) ? 1 : 0);
-        OfSlot("TaskStarts", nodes.CountStarts(instance.Address));
+        PutSlotMetric("RootDiskUsedPercent", RootDiskPercent);
+        PutSlotMetric("VolumeFaults", CannotReadItsVolume(instance) ? 1 : 0);
+        PutSlotMetric("TaskStarts", nodes.CountStarts(instance.Address));
         if (nodes.NodeAt(instance.Address) is not { HttpOpen: true, Paused: false } node) return;
-        OfSlot("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);
-        OfSlot("HeapUsedPercent", Rest.HeapPercent);
-        OfSlot("RejectedRequests", 0);
+        PutSlotMetric("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);
+        PutSlotMetric("HeapUsedPercent", Rest.HeapPercent);
+        PutSlotMetric("RejectedRequests", 0);
         var script = world.Get<Inventory>().Templates.Find(template => template.Id == instance.TemplateId)?.Versions
             .Find(version => version.Number == instance.TemplateVersion);
         var isCurrent = script is { ReportsBytes: true };
         if (isCurrent)
         {
-            OfSlot("DiskUsedBytes", node.Volume.UsedBytes);
-            OfSlot("OldGenerationPercent", Rest.HeapPercent);
-            OfSlot("QueuedRequests", 0);
+            PutSlotMetric("DiskUsedBytes", node.Volume.UsedBytes);
+            PutSlotMetric("OldGenerationPercent", Rest.HeapPercent);
+            PutSlotMetric("QueuedRequests", 0);
         }
-        if (nodes.CertificateEnds(node) is { } end) OfSlot("CertificateDays", (end - world.UtcNow).Days);
+        if (nodes.CertificateEnds(node) is { } end) PutSlotMetric("CertificateDays", (end - world.UtcNow).Days);
         if (!node.IsMaster || !nodes.Model.CanCommit(node.Cluster!)) return;
 
         var (state, health) = (node.Cluster!, nodes.Model.Health(node.Cluster!));
-        OfCluster("ClusterStatus", health.Status switch { HealthStatus.Green => 0, HealthStatus.Yellow => 1, _ => 2 });
-        OfCluster("UnassignedShards", health.Unassigned);
-        OfCluster("MasterChanges", state.Elections - _elections.GetValueOrDefault(state.Uuid));
+        PutClusterMetric("ClusterStatus", health.Status switch { HealthStatus.Green => 0, HealthStatus.Yellow => 1, _ => 2 });
+        PutClusterMetric("UnassignedShards", health.Unassigned);
+        PutClusterMetric("MasterChanges", state.Elections - _elections.GetValueOrDefault(state.Uuid));
         _elections[state.Uuid] = state.Elections;
         var reportsMinutes = script is { ReportsMinutes: true };
         if (AgeOf("quorum") is { } age)
         {
-            OfCluster("SnapshotAgeHours", Math.Floor(age.TotalHours));
-            if (reportsMinutes) OfCluster("SnapshotAgeMinutes", Math.Floor(age.TotalMinutes));
+            PutClusterMetric("SnapshotAgeHours", Math.Floor(age.TotalHours));
+            if (reportsMinutes) PutClusterMetric("SnapshotAgeMinutes", Math.Floor(age.TotalMinutes));
         }
 
         if (reportsMinutes && state.Repositories.ContainsKey(Backup))
-            OfCluster("BackupAgeMinutes", Math.Floor(AgeOf(Backup)?.TotalMinutes ?? VeryOld));
+            PutClusterMetric("BackupAgeMinutes", Math.Floor(AgeOf(Backup)?.TotalMinutes ?? NoSnapshotAge));
         if (!isCurrent) return;
-        OfCluster("WriteBlocks", state.Indices.Count(index => index.ReadOnlyAllowDelete));
-        OfCluster("ShardsPerNode", (health.Active + health.Unassigned) / Math.Max(1, health.DataNodes));
+        PutClusterMetric("WriteBlocks", state.Indices.Count(index => index.ReadOnlyAllowDelete));
+        PutClusterMetric("ShardsPerNode", (health.Active + health.Unassigned) / Math.Max(1, health.DataNodes));
 
         TimeSpan? AgeOf(string repository) => world.Queue.Now - state.Repositories.GetValueOrDefault(repository)?.Snapshots
             .Where(snapshot => CountsForSnapshotAge(snapshot, reportsMinutes ? $"{repository}-" : "quorum-nightly"))
             .Max(snapshot => snapshot.EndedAt);
 
-        void OfCluster(string metric, double value) => Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
-        void OfSlot(string metric, double value) =>
+        void PutClusterMetric(string metric, double value) =>
+            Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
+        void PutSlotMetric(string metric, double value) =>
             Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster), ("Slot", instance.Slot)]), value);
     }
 
@@ -103,13 +104,15 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     /// Returns whether a snapshot counts towards the snapshot age metrics. Like report.sh, this counts only the snapshots that Quorum takes
     /// of the entire cluster.
     /// </summary>
-    /// <param name="policies">The name prefix of the SLM policies whose snapshots count.</param>
-    private static bool CountsForSnapshotAge(Snapshot snapshot, string policies)
+    /// <param name="policyPrefix">The name prefix of the SLM policies whose snapshots count.</param>
+    private static bool CountsForSnapshotAge(Snapshot snapshot, string policyPrefix)
     {
-        string[] scratch = ["quorum-drill-", "quorum-refill-", "quorum-before-restore-"];
-        return snapshot.Policy?.StartsWith(policies, StringComparison.Ordinal) != false && Begins("quorum-") && !scratch.Any(Begins);
+        string[] temporaryPrefixes = ["quorum-drill-", "quorum-refill-", "quorum-before-restore-"];
+        return snapshot.Policy?.StartsWith(policyPrefix, StringComparison.Ordinal) != false
+            && HasPrefix("quorum-")
+            && !temporaryPrefixes.Any(HasPrefix);
 
-        bool Begins(string start) => snapshot.Name.StartsWith(start, StringComparison.Ordinal);
+        bool HasPrefix(string start) => snapshot.Name.StartsWith(start, StringComparison.Ordinal);
     }
 
     /// <summary>Publishes the CPU metric that ECS reports for a Fargate service while the service has a running task.</summary>
@@ -117,7 +120,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     {
         if (service is not { Spec.OnFargate: true, Running: > 0 }) return;
         (string, string)[] dimensions = [("ClusterName", service.Cluster.Name), ("ServiceName", service.Name)];
-        Put(Alarm.MetricKey("AWS/ECS", "CPUUtilization", dimensions), ProcessorPercent);
+        Put(Alarm.MetricKey("AWS/ECS", "CPUUtilization", dimensions), CpuPercent);
     }
 
     private void Put(string metric, double value)

@@ -74,7 +74,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
             VpcId = group.Resource.Text("vpcId"),
             HealthCheckPath = group.CheckPath,
             HealthCheckPort = group.CheckPort,
-            Matcher = new { HttpCode = group.CheckCodes },
+            Matcher = new { HttpCode = group.HealthyStatusCodes },
             LoadBalancerArns = new[] { group.BalancerArn }.OfType<string>(),
         };
     }

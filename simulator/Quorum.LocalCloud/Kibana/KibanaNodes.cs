@@ -77,7 +77,7 @@ internal sealed class KibanaNodes : IDisposable
     public async Task<(HttpStatusCode Status, JsonNode Answer)> SendAsync(
         HttpMethod method, string path, AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
-        var why = "no Elasticsearch hosts are configured";
+        var lastError = "no Elasticsearch hosts are configured";
         (HttpStatusCode Status, JsonNode Answer)? lastResponse = null;
         foreach (var host in _hosts)
         {
@@ -91,10 +91,11 @@ internal sealed class KibanaNodes : IDisposable
             catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
             {
                 cancellation.ThrowIfCancellationRequested();
-                why = $"{host.Host}: {failure.GetBaseException().Message}";
+                lastError = $"{host.Host}: {failure.GetBaseException().Message}";
             }
         }
-        return lastResponse ?? (HttpStatusCode.ServiceUnavailable, new JsonObject { ["error"] = new JsonObject { ["reason"] = why } });
+        return lastResponse
+            ?? (HttpStatusCode.ServiceUnavailable, new JsonObject { ["error"] = new JsonObject { ["reason"] = lastError } });
     }
 
     public static string Reason(JsonNode answer) => $"{(answer["error"] as JsonObject)?["reason"]}";

@@ -56,19 +56,19 @@ internal sealed class KibanaPage(KibanaNodes client)
         var credentials = Encoding.UTF8.GetBytes($"{form["username"]}:{form["password"]}");
         var login = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(credentials));
         var (status, permissions) = await client.SendAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
-        if (status != HttpStatusCode.OK) return (status, $"<p>The login failed: {Text(KibanaNodes.Reason(permissions))}</p>{LoginForm}");
+        if (status != HttpStatusCode.OK) return (status, $"<p>The login failed: {Encode(KibanaNodes.Reason(permissions))}</p>{LoginForm}");
         var granted = permissions["applications"]!.AsArray().Where(each => $"{each!["application"]}" is "*" or "kibana-.kibana")
             .SelectMany(each => each!["privileges"]!.AsArray().GetValues<string>());
         return granted.Intersect(DiscoverPrivileges).Any()
             ? await DiscoverAsync(login, cancellation)
             : (HttpStatusCode.Forbidden,
-                $"<p>User {Text(form["username"]!)} may not use Discover. Log in as a Reader instead.</p>{LoginForm}");
+                $"<p>User {Encode(form["username"]!)} may not use Discover. Log in as a Reader instead.</p>{LoginForm}");
     }
 
     private async Task<(HttpStatusCode, string)> DiscoverAsync(AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
         var (status, result) = await client.SendAsync(HttpMethod.Get, "/_search", login, cancellation);
-        if (status != HttpStatusCode.OK) return (status, $"<p>The search failed: {Text(KibanaNodes.Reason(result))}</p>");
+        if (status != HttpStatusCode.OK) return (status, $"<p>The search failed: {Encode(KibanaNodes.Reason(result))}</p>");
         var rows = result["hits"]!["hits"]!.AsArray().Select(hit => Row(hit!["_index"], hit["_id"], hit["_source"]?.ToJsonString()));
         return (status, $"""
             <h2>Discover</h2>
@@ -77,7 +77,7 @@ internal sealed class KibanaPage(KibanaNodes client)
             """);
     }
 
-    private static string Row(params JsonNode?[] cells) => $"<tr>{string.Concat(cells.Select(cell => $"<td>{Text($"{cell}")}"))}";
+    private static string Row(params JsonNode?[] cells) => $"<tr>{string.Concat(cells.Select(cell => $"<td>{Encode($"{cell}")}"))}";
 
-    private static string Text(string text) => WebUtility.HtmlEncode(text);
+    private static string Encode(string text) => WebUtility.HtmlEncode(text);
 }

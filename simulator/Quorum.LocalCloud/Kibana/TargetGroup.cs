@@ -12,11 +12,11 @@ internal sealed record TargetGroup(GraphResource Resource, Graph Account)
 
     public string Type => Resource.Text("targetType") ?? "instance";
 
-    public string CheckPath => Check("path") ?? "/";
+    public string CheckPath => HealthCheckInput("path") ?? "/";
 
-    public string CheckPort => Check("port") ?? "traffic-port";
+    public string CheckPort => HealthCheckInput("port") ?? "traffic-port";
 
-    public string CheckCodes => Check("matcher") ?? "200";
+    public string HealthyStatusCodes => HealthCheckInput("matcher") ?? "200";
 
     /// <summary>The load balancer whose listener forwards to this target group, or null if there is none.</summary>
     public GraphResource? Balancer => Account.OfType(ResourceTypes.Balancer).FirstOrDefault(each => each.AwsName == NameIn(BalancerArn));
@@ -32,7 +32,7 @@ internal sealed record TargetGroup(GraphResource Resource, Graph Account)
     public static TargetGroup? Find(Graph account, string name) =>
         account.OfType(ResourceTypes.Targets).FirstOrDefault(each => each.AwsName == name) is { } found ? new(found, account) : null;
 
-    public bool Accepts(int status) => CheckCodes.Split(',')
+    public bool Accepts(int status) => HealthyStatusCodes.Split(',')
         .Select(range => range.Split('-').Select(code => int.Parse(code, CultureInfo.InvariantCulture)))
         .Any(range => range.First() <= status && status <= range.Last());
 
@@ -52,5 +52,5 @@ internal sealed record TargetGroup(GraphResource Resource, Graph Account)
     private bool ForwardsHere(GraphResource listener) =>
         AwsRequest.Items(listener.Inputs["defaultActions"]).Any(action => NameIn($"{action!["targetGroupArn"]}") == Resource.AwsName);
 
-    private string? Check(string input) => Resource.Inputs["healthCheck"]?[input]?.ToString();
+    private string? HealthCheckInput(string input) => Resource.Inputs["healthCheck"]?[input]?.ToString();
 }

@@ -25,7 +25,7 @@ internal sealed class PrivateNetwork
     {
         var server = new Server(this, address, dial);
         if (!_servers.TryAdd(address, server)) throw new SocketException((int)SocketError.AddressAlreadyInUse);
-        server.OnThisMachine = PortForward.TryOpen(address, dial);
+        server.LocalForward = PortForward.TryOpen(address, dial);
         return server;
     }
 
@@ -35,7 +35,7 @@ internal sealed class PrivateNetwork
         : Task.FromException<Stream>(new SocketException((int)SocketError.ConnectionRefused));
 
     /// <summary>Returns whether programs on this machine can connect directly to the server's private address.</summary>
-    public bool IsDirectlyReachable(IPEndPoint address) => _servers.GetValueOrDefault(address)?.OnThisMachine is not null;
+    public bool IsDirectlyReachable(IPEndPoint address) => _servers.GetValueOrDefault(address)?.LocalForward is not null;
 
     /// <summary>Connects to a server that listens on 127.0.0.1.</summary>
     public static async Task<Stream> DialLoopbackAsync(int port, CancellationToken cancellation)
@@ -57,11 +57,11 @@ internal sealed class PrivateNetwork
     {
         public Dial Dial => dial;
 
-        public PortForward? OnThisMachine { get; set; }
+        public PortForward? LocalForward { get; set; }
 
         public void Dispose()
         {
-            OnThisMachine?.Dispose();
+            LocalForward?.Dispose();
             network._servers.TryRemove(KeyValuePair.Create(address, this));
         }
     }

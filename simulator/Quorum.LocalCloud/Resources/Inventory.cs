@@ -96,7 +96,7 @@ public sealed record InventoryInstance(
     /// </summary>
     public string Group => Resources.Site.Key(Site, Slot.Length > 0 ? Slot : Name);
 
-    public InventoryInstance From(string templateId, TemplateVersion version) => this with
+    public InventoryInstance WithTemplate(string templateId, TemplateVersion version) => this with
     {
         TemplateId = templateId,
         TemplateVersion = version.Number,
@@ -135,14 +135,14 @@ public sealed record EbsSnapshot(string Id, DateTimeOffset StartedAt);
 public sealed record InventoryBalancer(
     int Port, int TargetPort, int CheckPort, int CheckSeconds, int Threshold, IReadOnlyList<string> Slots)
 {
-    public bool DoesTheSameAs(InventoryBalancer? other) =>
+    public bool HasSameConfigAs(InventoryBalancer? other) =>
         other is not null && this with { Slots = other.Slots } == other && Slots.SequenceEqual(other.Slots);
 }
 
 /// <summary>The EC2 resources of the account. Slots are identified by <see cref="Site.Key(string)"/>.</summary>
 public sealed class Inventory(World world) : IStatePart
 {
-    private const int BalancerHost = 10, FirstHost = 11, LastHost = 254, HashBytes = 8;
+    private const int BalancerOctet = 10, FirstHost = 11, LastHost = 254, HashBytes = 8;
     private Contents _all = new();
 
     public string Name => "inventory";
@@ -172,7 +172,7 @@ public sealed class Inventory(World world) : IStatePart
 
         if (_all.Stack is null) _all.Stack = stack;
         else _all.LaterSites.Add(new() { Number = Sites.Count, Stack = stack });
-        Changed();
+        MarkChanged();
         return Sites[^1];
     }
 
@@ -189,11 +189,11 @@ public sealed class Inventory(World world) : IStatePart
     /// Returns the address of a stack's load balancer. The first stack has a fixed address. Later stacks get theirs from the same pool as
     /// slots.
     /// </summary>
-    public string BalancerAddressOf(Site site) => site.Number == 0 ? Address(BalancerHost) : AddressOf(site.Key("balancer"));
+    public string BalancerAddressOf(Site site) => site.Number == 0 ? Address(BalancerOctet) : AddressOf(site.Key("balancer"));
 
-    public IEnumerable<string> FargateAddresses => Enumerable.Range(1, BalancerHost - 1).Select(Address);
+    public IEnumerable<string> FargateAddresses => Enumerable.Range(1, BalancerOctet - 1).Select(Address);
 
-    public void Changed() => world.State.Changed(Name);
+    public void MarkChanged() => world.State.Changed(Name);
 
     /// <summary>The Availability Zones in which nothing can be launched.</summary>
     public SortedSet<string> ClosedZones => _all.ClosedZones;

@@ -44,7 +44,7 @@ internal sealed class BastionShell(World world)
     {
         if (world.Options.Machine is not null) throw new IOException("A shell cannot connect to nodes that are simulated in memory.");
 
-        Prepare(nodes);
+        PrepareHome(nodes);
         var start = new ProcessStartInfo("/bin/sh", ["-s"])
         {
             RedirectStandardInput = true,
@@ -61,13 +61,13 @@ internal sealed class BastionShell(World world)
         start.Environment["QUORUM_BASTION_TOKEN"] = Token;
         start.Environment["QUORUM_BASTION_URL"] = $"http://127.0.0.1:{world.Port}/bastion/aws?instance={instanceId}";
         using var shell = Process.Start(start)!;
-        using var kill = stop.Register(() => End(shell));
+        using var kill = stop.Register(() => Kill(shell));
         var output = shell.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var error = shell.StandardError.ReadToEndAsync(CancellationToken.None);
-        var played = world.Do(() => script.StartsWith(BastionCommand.Python, StringComparison.Ordinal)
-            ? script.Insert(BastionCommand.Python.Length, Sockets(instanceId, nodes))
-            : Curl(instanceId) + script);
-        await shell.StandardInput.WriteAsync(played.AsMemory(), CancellationToken.None);
+        var patchedScript = world.Do(() => script.StartsWith(BastionCommand.Python, StringComparison.Ordinal)
+            ? script.Insert(BastionCommand.Python.Length, PythonSocketPatch(instanceId, nodes))
+            : CurlWrapper(instanceId) + script);
+        await shell.StandardInput.WriteAsync(patchedScript.AsMemory(), CancellationToken.None);
         shell.StandardInput.Close();
         await shell.WaitForExitAsync(CancellationToken.None);
         stop.ThrowIfCancellationRequested();
@@ -79,7 +79,7 @@ internal sealed class BastionShell(World world)
     /// routes it back to the same target. In the simulator, it times out immediately.
     /// </summary>
     /// <returns>The address of the load balancer that has the instance as a target, or null.</returns>
-    private string? BalancerOf(string instanceId)
+    private string? HairpinBalancerOf(string instanceId)
     {
         var inventory = world.Get<Inventory>();
         var site = inventory.SiteOfInstance(instanceId);
@@ -88,7 +88,7 @@ internal sealed class BastionShell(World world)
     }
 
     /// <summary>Returns Python code that routes connections to the nodes through the proxy and rejects all other destinations.</summary>
-    private string Sockets(string instanceId, IReadOnlyList<(string Name, string Address)> nodes)
+    private string PythonSocketPatch(string instanceId, IReadOnlyList<(string Name, string Address)> nodes)
     {
         var addresses = nodes.SelectMany(node => new[] { node, (Name: node.Address, node.Address) }).DistinctBy(node => node.Name);
         return $$"""
@@ -97,7 +97,7 @@ internal sealed class BastionShell(World world)
                 known = {{JsonSerializer.Serialize(addresses.ToDictionary())}}
                 if address[0] not in known or address[1] != {{BastionCommand.HttpPort}}:
                     raise socket.gaierror(-2, 'Name or service not known')
-                if known[address[0]] == '{{BalancerOf(instanceId) ?? "none"}}':
+                if known[address[0]] == '{{HairpinBalancerOf(instanceId) ?? "none"}}':
                     raise socket.timeout('timed out')
                 proxy = dial(('127.0.0.1', {{world.Port}}), timeout)
                 proxy.sendall(bytes([4, 1]) + address[1].to_bytes(2, 'big') + socket.inet_aton(known[address[0]]) + bytes(1))
@@ -114,9 +114,9 @@ internal sealed class BastionShell(World world)
     /// Returns a curl wrapper for the shell script of earlier releases. If a node refuses the connection, the wrapper exits with code 7, as
     /// curl does without a proxy.
     /// </summary>
-    private string Curl(string instanceId)
+    private string CurlWrapper(string instanceId)
     {
-        var balancer = BalancerOf(instanceId);
+        var balancer = HairpinBalancerOf(instanceId);
         return $$"""
             curl() {
               {{(balancer is null ? "false" : "true")}} && case ${q_url#*://} in elasticsearch.*|{{balancer}}:*)
@@ -131,7 +131,7 @@ internal sealed class BastionShell(World world)
             """;
     }
 
-    private static void End(Process shell)
+    private static void Kill(Process shell)
     {
         try
         {
@@ -143,7 +143,7 @@ internal sealed class BastionShell(World world)
         }
     }
 
-    private void Prepare(IReadOnlyList<(string Name, string Address)> nodes)
+    private void PrepareHome(IReadOnlyList<(string Name, string Address)> nodes)
     {
         Directory.CreateDirectory(Path.Combine(Home, "tmp"));
         var resolve = nodes.Select(node => $"resolve = \"{node.Name}:{BastionCommand.HttpPort}:{node.Address}\"\n");

@@ -38,7 +38,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
             _ = ForwardAsync(data.Reader.AsStream());
             var requestedAction = new { ActionType = "SessionType", ActionParameters = new { SessionType = "Port", session.Properties } };
             var request = new { AgentVersion = "3.3.2299.0", RequestedClientActions = new[] { requestedAction } };
-            await StreamAsync(PayloadKind.HandshakeRequest, JsonSerializer.SerializeToUtf8Bytes(request));
+            await SendSequencedAsync(PayloadKind.HandshakeRequest, JsonSerializer.SerializeToUtf8Bytes(request));
             await ReadAsync(data.Writer);
         }
         catch (Exception e) when (IsConnectionFailure(e) || e is JsonException)
@@ -54,9 +54,9 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
     internal static bool IsConnectionFailure(Exception e) =>
         e is IOException or InvalidDataException or WebSocketException or OperationCanceledException or ObjectDisposedException;
 
-    public Task SendDataAsync(byte[] bytes) => StreamAsync(PayloadKind.Data, bytes);
+    public Task SendDataAsync(byte[] bytes) => SendSequencedAsync(PayloadKind.Data, bytes);
 
-    public Task SendConnectErrorAsync() => StreamAsync(PayloadKind.Flag, [0, 0, 0, ConnectErrorFlag]);
+    public Task SendConnectErrorAsync() => SendSequencedAsync(PayloadKind.Flag, [0, 0, 0, ConnectErrorFlag]);
 
     private async Task ForwardAsync(Stream fromClient)
     {
@@ -83,7 +83,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
             if (message.Sequence < expectedSequence) continue;
             expectedSequence++;
             session.Touch();
-            if (message.Kind == PayloadKind.HandshakeResponse) await StreamAsync(PayloadKind.HandshakeComplete, "{}"u8.ToArray());
+            if (message.Kind == PayloadKind.HandshakeResponse) await SendSequencedAsync(PayloadKind.HandshakeComplete, "{}"u8.ToArray());
             else if (message.Kind == PayloadKind.Data) await data.WriteAsync(message.Payload);
             else if (message is { Kind: PayloadKind.Flag, Payload: [0, 0, 0, TerminateFlag] }) session.End();
         }
@@ -101,7 +101,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
         throw new InvalidDataException("a frame is too long");
     }
 
-    private async Task StreamAsync(PayloadKind kind, byte[] bytes)
+    private async Task SendSequencedAsync(PayloadKind kind, byte[] bytes)
     {
         await _streamLock.WaitAsync();
         try

@@ -20,8 +20,8 @@ internal static class RelocatedCertificates
         {
             try
             {
-                var signed = authorities.Select(authority => Reissue(store.Plain(parameter), store.Plain(authority), relocation));
-                if (signed.OfType<string>().FirstOrDefault() is { } pem) store.Put(parameter with { Kept = pem });
+                var reissued = authorities.Select(authority => Reissue(store.Plain(parameter), store.Plain(authority), relocation));
+                if (reissued.OfType<string>().FirstOrDefault() is { } pem) store.Put(parameter with { Kept = pem });
             }
             catch (Exception e) when (e is CryptographicException or InvalidOperationException)
             {
@@ -44,10 +44,10 @@ internal static class RelocatedCertificates
         foreach (var extension in certificate.Extensions)
             request.CertificateExtensions.Add(
                 extension is X509SubjectAlternativeNameExtension old ? RelocateAltNames(old, relocation) : extension);
-        using var signed = request.Create(
+        using var reissued = request.Create(
             authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), certificate.NotBefore, certificate.NotAfter,
             Guid.NewGuid().ToByteArray());
-        return signed.ExportCertificatePem() + "\n";
+        return reissued.ExportCertificatePem() + "\n";
     }
 
     private static X509Extension RelocateAltNames(X509SubjectAlternativeNameExtension names, StateRelocation relocation)

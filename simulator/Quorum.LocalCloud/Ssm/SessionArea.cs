@@ -27,7 +27,7 @@ internal sealed record PortSession(string Id, string Owner, string Target, Dicti
 
     public CancellationToken Ended => _end.Token;
 
-    public TimeSpan Idle => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastDataTimestamp));
+    public TimeSpan IdleTime => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastDataTimestamp));
 
     /// <summary>Validates the session token and marks it as used. A token can open only one data channel.</summary>
     public bool TryConsumeToken(string token) => token == Token && !Interlocked.Exchange(ref _isTokenUsed, true);
@@ -92,7 +92,7 @@ internal sealed class SessionArea(World world)
         // in a folder shared by the entire machine.
         var id = $"{owner.Split(':')[^1]}-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
         var session = _sessions[id] = new(id, owner, target, properties, Resolve(target, properties["host"], properties["portNumber"]));
-        Watch(session);
+        EndWhenIdleOrOrphaned(session);
         return new
         {
             SessionId = id,
@@ -129,17 +129,17 @@ internal sealed class SessionArea(World world)
             ? host
             : BastionShell.Nodes(world, target).FirstOrDefault(node => node.Name == host).Address;
         var slot = world.Get<Inventory>().SiteOfInstance(target).Key(host.Split('.')[0]);
-        string? Instance() => world.Do(() => world.Get<Inventory>().InstanceOf(slot)?.Id);
-        var originalInstanceId = Instance();
-        return cancellation => address is null || Instance() != originalInstanceId
+        string? CurrentInstanceId() => world.Do(() => world.Get<Inventory>().InstanceOf(slot)?.Id);
+        var originalInstanceId = CurrentInstanceId();
+        return cancellation => address is null || CurrentInstanceId() != originalInstanceId
             ? Task.FromException<Stream>(new SocketException((int)SocketError.HostUnreachable))
             : world.Get<PrivateNetwork>().ConnectAsync(
                 new(IPAddress.Parse(address), int.Parse(port, CultureInfo.InvariantCulture)), cancellation);
     }
 
-    private void Watch(PortSession session)
+    private void EndWhenIdleOrOrphaned(PortSession session)
     {
-        if (session.Idle >= IdleLimit || ManagedInstances.Find(world, session.Target) is null) session.End();
-        else if (!session.Ended.IsCancellationRequested) world.Queue.After(PollInterval, () => Watch(session));
+        if (session.IdleTime >= IdleLimit || ManagedInstances.Find(world, session.Target) is null) session.End();
+        else if (!session.Ended.IsCancellationRequested) world.Queue.After(PollInterval, () => EndWhenIdleOrOrphaned(session));
     }
 }

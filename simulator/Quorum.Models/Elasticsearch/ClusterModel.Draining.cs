@@ -42,20 +42,20 @@ public sealed partial class ClusterModel
             .Where(copy => (copy.Node?.Id ?? copy.LastNodeId) == record.NodeId)
             .ToList();
         if (nodeCopies.FindAll(copy => copy.Node is null && IsLastCopy(copy)) is [var first, ..] lost)
-            return new("STALLED", lost.Count, $"{Name(first)} is unassigned");
+            return new("STALLED", lost.Count, $"{Describe(first)} is unassigned");
         nodeCopies.RemoveAll(copy => copy.Node is null);
         if (nodeCopies.Count == 0) return new("COMPLETE", 0);
         if (nodeCopies.Exists(copy => copy.State == CopyState.Relocating)) return new("IN_PROGRESS", nodeCopies.Count);
         var stuck = nodeCopies.FindAll(copy =>
             copy.Active && state.Nodes.TrueForAll(node => Decide(state, copy, node, null) == AllocationVerdict.No));
-        return stuck.Find(IsLastCopy) is { } last ? new("STALLED", nodeCopies.Count, $"{Name(last)} cannot move")
+        return stuck.Find(IsLastCopy) is { } last ? new("STALLED", nodeCopies.Count, $"{Describe(last)} cannot move")
             : stuck.Count < nodeCopies.Count ? new("IN_PROGRESS", nodeCopies.Count)
             : new("COMPLETE", 0, $"[{stuck.Count}] shards cannot move, but each has a copy on another node");
 
         bool IsLastCopy(ShardCopy copy) =>
             !copy.Group.Copies.Exists(other => other.State == CopyState.Started && !state.Shutdowns.ContainsKey(other.Node!.Id));
 
-        static string Name(ShardCopy copy) =>
+        static string Describe(ShardCopy copy) =>
             $"shard [{copy.Group.Number}] [{(copy.Primary ? "primary" : "replica")}] of index [{copy.Group.Index.Name}]";
     }
 

@@ -6,12 +6,13 @@ public sealed partial class ClusterModel
     private static readonly ElasticsearchVersion FirstToPauseSnapshots = new(8, 13, 0);
 
     /// <summary>Adds a repository or replaces its settings; its snapshots stay.</summary>
-    public UpdateOutcome PutRepository(ElasticsearchNode via, SnapshotRepository repository) => Update(via, state =>
+    public UpdateOutcome PutRepository(ElasticsearchNode viaNode, SnapshotRepository repository) => Update(viaNode, state =>
         state.Repositories[repository.Name] = repository.IsReadOnly()
             ? repository
             : repository with { Snapshots = state.Repositories.GetValueOrDefault(repository.Name)?.Snapshots ?? repository.Snapshots });
 
-    public UpdateOutcome DeleteRepository(ElasticsearchNode via, string name) => Update(via, state => state.Repositories.Remove(name));
+    public UpdateOutcome DeleteRepository(ElasticsearchNode viaNode, string name) =>
+        Update(viaNode, state => state.Repositories.Remove(name));
 
     /// <summary>
     /// Returns the cluster state to store in a snapshot. Serialize the result immediately, because it shares its dictionaries with the live
@@ -21,50 +22,51 @@ public sealed partial class ClusterModel
         new(new(state.Persistent, state.Definitions, state.SlmPolicies), state.Security.Count > 0 ? state.Security : null);
 
     /// <summary>Restores cluster state from a snapshot. Each restored part replaces the current part; nothing is merged.</summary>
-    public UpdateOutcome RestoreState(ElasticsearchNode via, SnapshotState kept)
+    public UpdateOutcome RestoreState(ElasticsearchNode viaNode, SnapshotState saved)
     {
-        var outcome = Update(via, state =>
+        var outcome = Update(viaNode, state =>
         {
-            Replace(state.Security, kept.Security);
-            Replace(state.Persistent, kept.Global?.Persistent);
-            Replace(state.Definitions, kept.Global?.Definitions);
-            Replace(state.SlmPolicies, kept.Global?.SlmPolicies);
+            Replace(state.Security, saved.Security);
+            Replace(state.Persistent, saved.Global?.Persistent);
+            Replace(state.Definitions, saved.Global?.Definitions);
+            Replace(state.SlmPolicies, saved.Global?.SlmPolicies);
         });
         // An empty settings update causes the restored settings to take effect.
-        return outcome == UpdateOutcome.Done && kept.Global is not null ? PutSettings(via, null) : outcome;
+        return outcome == UpdateOutcome.Done && saved.Global is not null ? PutSettings(viaNode, null) : outcome;
 
-        static void Replace<T>(IDictionary<string, T> present, IReadOnlyDictionary<string, T>? by)
+        static void Replace<T>(IDictionary<string, T> current, IReadOnlyDictionary<string, T>? replacement)
         {
-            if (by is null) return;
-            present.Clear();
-            foreach (var pair in by) present.Add(pair);
+            if (replacement is null) return;
+            current.Clear();
+            foreach (var pair in replacement) current.Add(pair);
         }
     }
 
     /// <summary>Discards the data of a shard that has no primary, so that an empty primary can be allocated.</summary>
-    public UpdateOutcome AllocateEmptyPrimary(ElasticsearchNode via, ShardGroup shard) => Update(via, reroute: true, change: state =>
-    {
-        foreach (var node in state.Nodes) node.Volume.Remove(shard.Index.Uuid, shard.Number);
-        shard.InSync.Clear();
-        shard.Bytes = shard.NextSequence = shard.Acknowledged = 0;
-    });
+    public UpdateOutcome AllocateEmptyPrimary(ElasticsearchNode viaNode, ShardGroup shard) =>
+        Update(viaNode, reroute: true, change: state =>
+        {
+            foreach (var node in state.Nodes) node.Volume.Remove(shard.Index.Uuid, shard.Number);
+            shard.InSync.Clear();
+            shard.Bytes = shard.NextSequence = shard.Acknowledged = 0;
+        });
 
     public static long BytesOf(SnapshotIndex index) =>
         index.Documents.Sum(shard => shard.Sum(document => (long)document.Source.Length + DocumentOverhead));
 
     /// <summary>Returns what a snapshot of these indices would contain now: the live documents of each primary, refreshed or not.</summary>
-    public static IReadOnlyList<SnapshotIndex> Content(IEnumerable<IndexState> indices)
+    public static IReadOnlyList<SnapshotIndex> SnapshotContent(IEnumerable<IndexState> indices)
     {
         return [.. indices.Select(index =>
             new SnapshotIndex(
                 index.Name, index.Replicas, new Dictionary<string, string>(index.Settings),
-                [.. index.Shards.Select(Saved)])
+                [.. index.Shards.Select(LiveDocuments)])
             {
                 Outline = index.Outline,
             })];
 
         // A restore preserves the sequence number of the last write, even if that write was a deletion.
-        static IReadOnlyList<Document> Saved(ShardGroup group) =>
+        static IReadOnlyList<Document> LiveDocuments(ShardGroup group) =>
         [
             .. (group.Primary.Stored?.Documents.Values ?? [])
                 .Where(document => !document.Deleted || document.SequenceNumber == group.NextSequence - 1),
@@ -72,27 +74,28 @@ public sealed partial class ClusterModel
     }
 
     /// <summary>Adds or replaces a snapshot lifecycle policy.</summary>
-    public UpdateOutcome PutSlmPolicy(ElasticsearchNode via, SlmPolicy policy) =>
-        Update(via, state => state.SlmPolicies[policy.Id] = policy);
+    public UpdateOutcome PutSlmPolicy(ElasticsearchNode viaNode, SlmPolicy policy) =>
+        Update(viaNode, state => state.SlmPolicies[policy.Id] = policy);
 
-    public UpdateOutcome DeleteSlmPolicy(ElasticsearchNode via, SlmPolicy policy) =>
-        Update(via, state => state.SlmPolicies.Remove(policy.Id));
+    public UpdateOutcome DeleteSlmPolicy(ElasticsearchNode viaNode, SlmPolicy policy) =>
+        Update(viaNode, state => state.SlmPolicies.Remove(policy.Id));
 
     /// <summary>Sets the SLM mode to <c>RUNNING</c> or <c>STOPPED</c>, which controls whether scheduled snapshots are taken.</summary>
-    public UpdateOutcome SetSlmMode(ElasticsearchNode via, string mode) => Update(via, state => state.SlmMode = mode);
+    public UpdateOutcome SetSlmMode(ElasticsearchNode viaNode, string mode) => Update(viaNode, state => state.SlmMode = mode);
 
     /// <summary>Starts a snapshot that completes after <paramref name="duration"/> plus any time that it spends paused.</summary>
     /// <param name="indices">The indices to include, or null for all indices.</param>
     public Snapshot? StartSnapshot(
-        ElasticsearchNode via,
+        ElasticsearchNode viaNode,
         string repository,
         string name,
         TimeSpan duration,
         IReadOnlyList<IndexState>? indices = null,
         string? policy = null)
     {
-        if (!HasMaster(via) || !CanCommit(via.Cluster!) || !via.Cluster!.Repositories.TryGetValue(repository, out var target)) return null;
-        var state = via.Cluster;
+        if (!HasMaster(viaNode) || !CanCommit(viaNode.Cluster!) || !viaNode.Cluster!.Repositories.TryGetValue(repository, out var target))
+            return null;
+        var state = viaNode.Cluster;
         indices ??= state.Indices;
         var snapshot = new Snapshot(
             name,
@@ -118,10 +121,10 @@ public sealed partial class ClusterModel
         if (Unsaved(state).Any(each => each.Snapshot == snapshot)) return;
 
         state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
-        var listed = state.Repositories.Values.Select(each => each.Snapshots).FirstOrDefault(each => each.Contains(snapshot));
-        if (listed is null) return;
+        var repositorySnapshots = state.Repositories.Values.Select(each => each.Snapshots).FirstOrDefault(each => each.Contains(snapshot));
+        if (repositorySnapshots is null) return;
 
-        listed[listed.IndexOf(snapshot)] = snapshot with { EndedAt = Now };
+        repositorySnapshots[repositorySnapshots.IndexOf(snapshot)] = snapshot with { EndedAt = Now };
         if (CanCommit(state)) Commit(state, metadata: true); else Touch();
         // The snapshot has finished, so the primaries that it included can relocate again.
         Reroute(state);
@@ -153,8 +156,8 @@ public sealed partial class ClusterModel
         return (isLeaving || primary.State == CopyState.Relocating) && state.Indices.Contains(snapshot.Shard.Index);
     }
 
-    public UpdateOutcome DeleteSnapshot(ElasticsearchNode via, SnapshotRepository repository, Snapshot snapshot) =>
-        Update(via, state =>
+    public UpdateOutcome DeleteSnapshot(ElasticsearchNode viaNode, SnapshotRepository repository, Snapshot snapshot) =>
+        Update(viaNode, state =>
         {
             repository.Snapshots.Remove(snapshot);
             state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
@@ -186,7 +189,7 @@ public sealed partial class ClusterModel
 
     /// <summary>Stores a user or a role.</summary>
     /// <param name="document">The definition of the user or role, or null to delete it.</param>
-    public UpdateOutcome PutSecurity(ElasticsearchNode via, string id, string? document) => Update(via, state =>
+    public UpdateOutcome PutSecurity(ElasticsearchNode viaNode, string id, string? document) => Update(viaNode, state =>
     {
         if (document is null) state.Security.Remove(id);
         else state.Security[id] = document;

@@ -46,7 +46,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
 
     private IEnumerable<string> ShrinkSteps(string nodeId)
     {
-        Set(source, Pin, nodeId);
+        PutSetting(source, Pin, nodeId);
         do yield return "check-shrink-allocation";
         while (!source.Shards.All(HasCopyOnShrinkNode));
 
@@ -54,7 +54,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
         var target = Create("shrink-x7k2", shards: 1, source.Replicas, new() { [Pin] = source.Settings[Pin] });
         while (!target.Shards[0].Primary.Active) yield return "shrunk-shards-allocated";
 
-        Set(target, Pin, null);
+        PutSetting(target, Pin, null);
         while (target.Shards[0].ActiveCopies <= target.Replicas) yield return "shrunk-shards-allocated";
 
         model.DeleteIndex(Master, source.Name);
@@ -69,7 +69,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
         var end = queue.Now + duration;
         while (queue.Now < end || !AllPrimariesActive(target)) yield return "rollup";
 
-        Set(target, "index.number_of_replicas", $"{source.Replicas}");
+        PutSetting(target, "index.number_of_replicas", $"{source.Replicas}");
         do yield return "wait-for-index-color";
         while (!AllPrimariesActive(target));
 
@@ -104,6 +104,6 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
     private IndexState Create(string prefix, int shards, int replicas, Dictionary<string, string>? settings = null) =>
         model.CreateIndex(Master, $"{prefix}-{source.Name}", shards, replicas, settings, TargetBytes / shards)!;
 
-    private void Set(IndexState index, string setting, string? value) =>
+    private void PutSetting(IndexState index, string setting, string? value) =>
         model.PutIndexSettings(Master, index, new Dictionary<string, string?> { [setting] = value });
 }

@@ -5,7 +5,7 @@ namespace Quorum.Models.Elasticsearch;
 /// <summary>A disk watermark with its defaults.</summary>
 /// <param name="HeadroomGiB">The default maximum headroom in Elasticsearch 8.5 and later. A disk with this much free space is below the
 /// watermark, unless the watermark is set explicitly.</param>
-public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
+public sealed record Watermark(string Setting, double DefaultRatio, long HeadroomGiB)
 {
     private const string Prefix = "cluster.routing.allocation.disk.watermark.";
 
@@ -21,10 +21,10 @@ public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
 
     internal double MaxBytes(ClusterState state, Volume volume)
     {
-        if (!state.Watermarks.TryGetValue(this, out var given)) state.Watermarks[this] = given = Parse(ConfiguredValue(state));
-        if (given is { } ratio) return volume.TotalBytes * ratio;
-        var byShare = volume.TotalBytes * Share;
-        return state.Master?.Version >= FirstVersionWithHeadroom ? Math.Max(byShare, volume.TotalBytes - (HeadroomGiB << 30)) : byShare;
+        if (!state.Watermarks.TryGetValue(this, out var configured)) state.Watermarks[this] = configured = Parse(ConfiguredValue(state));
+        if (configured is { } ratio) return volume.TotalBytes * ratio;
+        var byRatio = volume.TotalBytes * DefaultRatio;
+        return state.Master?.Version >= FirstVersionWithHeadroom ? Math.Max(byRatio, volume.TotalBytes - (HeadroomGiB << 30)) : byRatio;
     }
 
     // Accepts a percentage (85%) or a ratio (0.85). Absolute byte values are not modelled.

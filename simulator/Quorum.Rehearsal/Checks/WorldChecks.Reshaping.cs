@@ -11,7 +11,7 @@ internal sealed partial class WorldChecks
 {
     private SlotSet _leavingSlots;
 
-    public void Declare(Shape shape)
+    public void DeclareShape(Shape shape)
     {
         (Wanted, _leavingSlots) = (shape.Goal, shape.Leaving);
         foreach (var slot in _leavingSlots) _stoppedByUs[slot] = null;
@@ -80,7 +80,7 @@ internal sealed partial class WorldChecks
         NothingLeft("Completed");
         foreach (var (index, slot) in shape.Goal.Slots.Index())
         {
-            var roles = _world.Nodes.Current[index] is { Joined: true } node ? SimWorld.Map(node.Roles) : SlotRoles.None;
+            var roles = _world.Nodes.Current[index] is { Joined: true } node ? SimWorld.ToSlotRoles(node.Roles) : SlotRoles.None;
             var isDone = _world.Service(index)?.Primary.Definition.Arn == slot.Target
                 && result.Removed.Contains(slot.Name) == shape.Leaving.Contains(index)
                 && (IsExcused() || roles == (shape.Leaving.Contains(index) ? SlotRoles.None : slot.Roles));
@@ -96,7 +96,8 @@ internal sealed partial class WorldChecks
         var keptRoles = isLeaving ? SlotRoles.None : Wanted!.Slots[slot].Roles;
         foreach (var copy in Groups(state).SelectMany(group => group.Copies).Where(copy => copy.Node == node || copy.Target == node))
         {
-            if ((keptRoles & (SlotRoles.Data | SimWorld.Map(copy.Group.Index.Tiers[0]))) == 0 && keptRoles != SimWorld.Map(node.Roles))
+            if ((keptRoles & (SlotRoles.Data | SimWorld.ToSlotRoles(copy.Group.Index.Tiers[0]))) == 0
+                && keptRoles != SimWorld.ToSlotRoles(node.Roles))
                 Fail("emptied-first", $"{node.Name} is stopped with a copy of {copy.Group} that it cannot keep");
         }
         if (node.Roles.IsMasterEligible() && (keptRoles & SlotRoles.Master) == 0)

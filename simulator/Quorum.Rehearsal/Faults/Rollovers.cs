@@ -28,10 +28,11 @@ internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
         foreach (var index in expired.ToList()) world.Search.DeleteIndex(master, index!.Name);
 
         // ILM waits until every copy has started before it shrinks, downsamples or merges an index.
-        if (hasLifecycle && previous is not null && previous.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count)) Age(previous);
+        if (hasLifecycle && previous is not null && previous.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count))
+            StartLifecycleAction(previous);
     }
 
-    private void Age(IndexState index)
+    private void StartLifecycleAction(IndexState index)
     {
         _action = new(world.Search, world.Queue, index) { TargetBytes = TargetBytes };
         var duration = TimeSpan.FromSeconds(_random.Next(10, 120));

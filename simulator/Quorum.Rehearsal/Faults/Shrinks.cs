@@ -45,15 +45,15 @@ internal sealed class Shrinks(SimWorld world)
         var shrink = new LifecycleAction(world.Search, world.Queue, _pendingIndices.Dequeue()) { TargetBytes = TargetBytes };
         world.Trace?.Line($"background load: ILM pins {index.Name} to {shrinkNode.Name}");
         shrink.Shrink(shrinkNode.Id);
-        if (world.Scenario is not { Faults: [], Reshaping.DeadSlot: null }) Watch(shrink, shrinkNode.Id);
+        if (world.Scenario is not { Faults: [], Reshaping.DeadSlot: null }) AbandonIfNodeLost(shrink, shrinkNode.Id);
     }
 
-    private void Watch(LifecycleAction shrink, string nodeId) => world.Queue.After(PollInterval, () =>
+    private void AbandonIfNodeLost(LifecycleAction shrink, string nodeId) => world.Queue.After(PollInterval, () =>
     {
         if (shrink.IsDone) return;
 
         var state = world.Search.Cluster!;
         if (world.Search.CanCommit(state) && state.NodeById(nodeId) is null) shrink.Abandon();
-        else Watch(shrink, nodeId);
+        else AbandonIfNodeLost(shrink, nodeId);
     });
 }

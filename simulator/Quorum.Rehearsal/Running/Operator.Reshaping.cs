@@ -37,7 +37,7 @@ internal sealed partial class Operator
     {
         var otherRevision = _targetRevision == SimWorld.NewRevision ? SimWorld.OldRevision : SimWorld.NewRevision;
         (_shape, _isFollowingAdvice) = (_world.Shape(followsAdvice ? otherRevision : _targetRevision), followsAdvice);
-        _watched.Checks.Declare(_shape);
+        _watched.Checks.DeclareShape(_shape);
     }
 
     /// <summary>
@@ -62,7 +62,7 @@ internal sealed partial class Operator
         (_shape, _targetRevision, _isFollowingAdvice) = (_world.Shape(SimWorld.OldRevision), SimWorld.OldRevision, false);
         var isRunActive = _world.Store.Owner is not null && _alive.Count > 0;
         _alive.ToList().ForEach(runner => runner.Kill());
-        _world.Queue.After(isRunActive ? InFlightCallDelay : TimeSpan.Zero, () => _watched.Checks.Declare(_shape));
+        _world.Queue.After(isRunActive ? InFlightCallDelay : TimeSpan.Zero, () => _watched.Checks.DeclareShape(_shape));
     }
 
     private async Task ReshapeAsync(SimRunner runner)

@@ -12,8 +12,8 @@ public static class ReshapingGenerator
     private const string WarmTierPreference = "data_warm,data_hot";
 
     internal static readonly Group[]
-        Three = [("1", Master | Data)],
-        Six = [.. Three, ("2", Data)],
+        ThreeSlots = [("1", Master | Data)],
+        SixSlots = [.. ThreeSlots, ("2", Data)],
         Renamed = [("all", Master | Data)],
         DedicatedMasters = [("0", Master), ("1", Data)],
         Tiered = [("0", Master), ("hot", Hot), ("warm", Warm)],
@@ -21,7 +21,8 @@ public static class ReshapingGenerator
         MastersInPlace = [("1", Master), ("2", Data)],
         TieredInPlace = [("1", Master | Hot), ("warm", Warm)];
 
-    private static readonly Group[][] Shapes = [Three, Six, Renamed, DedicatedMasters, Tiered, MoreWarm, MastersInPlace, TieredInPlace];
+    private static readonly Group[][] Shapes =
+        [ThreeSlots, SixSlots, Renamed, DedicatedMasters, Tiered, MoreWarm, MastersInPlace, TieredInPlace];
 
     private static readonly string[] Tiers = ["data_content", WarmTierPreference, "data_hot"];
 
@@ -31,7 +32,7 @@ public static class ReshapingGenerator
         var scenario = random.NextDouble() switch
         {
             < 0.06 => RefusedScenario(seed, random),
-            < 0.08 => With(CreateScenario(seed, Three, Renamed), plan => plan with { IsPinned = true }),
+            < 0.08 => With(CreateScenario(seed, ThreeSlots, Renamed), plan => plan with { IsPinned = true }),
             _ => FeasibleScenario(seed, random),
         };
         var (faults, safetySeconds) = FaultPlanner.Plan(random.Fork("faults"), scenario.Slots, share: 0.35);
@@ -87,7 +88,7 @@ public static class ReshapingGenerator
 
     private static Scenario RefusedScenario(ulong seed, SeededRandom random)
     {
-        var scaleIn = CreateScenario(seed, Six, Three);
+        var scaleIn = CreateScenario(seed, SixSlots, ThreeSlots);
         var index = scaleIn.Indices[0];
         var largeIndex = index with { Shards = 8, Replicas = 2, BytesPerShard = 1L << 30 };
         var (refusal, scenario) = random.Next(4) switch
@@ -95,7 +96,7 @@ public static class ReshapingGenerator
             0 => ("too-many-replicas", scaleIn with { Indices = [index with { Replicas = 3 }] }),
             1 => ("no-room", scaleIn with { Indices = [largeIndex], VolumeBytes = 9L << 30, AtRest = true }),
             2 => ("tier-vanishes", CreateScenario(seed, Tiered, Tiered[..^1])),
-            _ => ("version-and-shape", CreateScenario(seed, Three, DedicatedMasters) with { Change = ChangeKind.NewVersion }),
+            _ => ("version-and-shape", CreateScenario(seed, ThreeSlots, DedicatedMasters) with { Change = ChangeKind.NewVersion }),
         };
         return With(scenario, plan => plan with { Refusal = refusal });
     }

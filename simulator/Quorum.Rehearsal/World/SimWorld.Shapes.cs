@@ -17,7 +17,7 @@ public sealed partial class SimWorld
             ? roles
             : Scenario.Slots[slot].Roles;
 
-    internal static SlotRoles Map(NodeRoles roles)
+    internal static SlotRoles ToSlotRoles(NodeRoles roles)
     {
         var mapped = SlotRoles.None;
         foreach (var (role, node) in Roles) if ((roles & node) != 0) mapped |= role;

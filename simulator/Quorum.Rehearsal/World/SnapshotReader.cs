@@ -24,9 +24,9 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     private readonly Dictionary<string, int> _slotOfName = slots.Index().ToDictionary(slot => slot.Item, slot => slot.Index);
     private readonly Dictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, AllocationFilter?> _filters = [];
-    private ClusterSnapshot? _seen;
+    private ClusterSnapshot? _cached;
     private (long Published, int Unsaved) _version;
-    private (long Revision, int Disks, int Pending, int Unsaved) _seenAt;
+    private (long Revision, int Disks, int Pending, int Unsaved) _cacheKey;
 
     /// <summary>Whether to read shard sizes. The real adapter reads them only for a reshaping.</summary>
     public bool ReadsSizes { get; init; }
@@ -42,9 +42,9 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     {
         _version = VersionOf(state);
         var now = (search.Revision, diskRevision, state.PendingTasks, _version.Unsaved);
-        if (_seen is { } seen && _seenAt == now) return seen with { At = at };
-        _seenAt = now;
-        return _seen = Read(state, state.Nodes, at);
+        if (_cached is { } cached && _cacheKey == now) return cached with { At = at };
+        _cacheKey = now;
+        return _cached = Read(state, state.Nodes, at);
     }
 
     /// <summary>Returns true if the cluster state has not changed since the last read.</summary>
@@ -66,7 +66,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
                 node.Name,
                 node.Address,
                 new(node.Version.Major, node.Version.Minor, node.Version.Patch),
-                SimWorld.Map(node.Roles),
+                SimWorld.ToSlotRoles(node.Roles),
                 (double)node.Volume.UsedBytes / node.Volume.TotalBytes,
                 epoch + node.StartedAt)
             {
@@ -83,7 +83,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
             else foreignVoters++;
         }
         var backups = state.Repositories.GetValueOrDefault(BackupRepository)?.Snapshots.FindAll(each => each.EndedAt is null) ?? [];
-        var unsaved = Unsaved(state, except: []);
+        var unsaved = UnsavedShards(state, except: []);
         var health = search.Health(state);
         return new ClusterSnapshot
         {
@@ -106,16 +106,16 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
             ForeignVoters = foreignVoters,
             AbsentVoters = absentVoters,
             VotingExclusions = [.. state.VotingExclusions.Select(exclusion => exclusion.NodeName)],
-            ShutdownRecords = Records(state),
+            ShutdownRecords = ShutdownRecordsOf(state),
             Allocation = state.Setting("cluster.routing.allocation.enable") is { } set
                 ? Enum.Parse<AllocationEnable>(set.Replace("_", "", StringComparison.Ordinal), ignoreCase: true)
                 : AllocationEnable.All,
-            StuckSettings = Settings(state),
+            StuckSettings = FilterSettings(state),
             ExclusionsNeedRepair = state.Persistent.Count > 0 && ExclusionsOf(state).NeedRepair,
             SnapshotsInFlight = state.Repositories.Values.Sum(each => each.Snapshots.Count(snapshot => snapshot.EndedAt is null)),
             Unsaved = unsaved,
             Backups = [.. backups.Where(backup => !HasFailures(state, backup)).Select(backup => backup.Name)],
-            UnsavedWithoutBackups = backups is [] ? unsaved : Unsaved(state, except: backups),
+            UnsavedWithoutBackups = backups is [] ? unsaved : UnsavedShards(state, except: backups),
             Shrinking = [.. state.Indices.Where(IsShrinking).Select(index => index.Name)],
         };
     }
@@ -145,7 +145,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     public static Exclusions ExclusionsOf(ClusterState state) =>
         new(state.Persistent.Where(setting => Exclusions.Includes(setting.Key)).ToDictionary(), ImmutableDictionary<string, string>.Empty);
 
-    private static WorkDone Of(ShardGroup shard, double share) => new((long)(shard.Bytes * share), shard.Bytes);
+    private static WorkDone Of(ShardGroup shard, double copiedFraction) => new((long)(shard.Bytes * copiedFraction), shard.Bytes);
 
     private IEnumerable<ShardCopy> Recovering(ClusterState state) =>
         from index in state.Indices
@@ -161,7 +161,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     private (long Published, int Unsaved) VersionOf(ClusterState state) =>
         (state.Version, state.ShardSnapshots.Count == 0 ? 0 : search.Unsaved(state).Count());
 
-    private IReadOnlySet<(string, int)> Unsaved(ClusterState state, List<Snapshot> except) => state.ShardSnapshots.Count == 0
+    private IReadOnlySet<(string, int)> UnsavedShards(ClusterState state, List<Snapshot> except) => state.ShardSnapshots.Count == 0
         ? ImmutableHashSet<(string, int)>.Empty
         : search.Unsaved(state)
             .Where(each => !except.Contains(each.Snapshot))
@@ -174,7 +174,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     private ImmutableArray<ShardView> Shards(ClusterState state) =>
     [
         .. from index in state.Indices
-           let tiers = index.Tiers.Select(SimWorld.Map).ToImmutableArray()
+           let tiers = index.Tiers.Select(SimWorld.ToSlotRoles).ToImmutableArray()
            let filter = FilterOf(index)
            from shard in index.Shards
            let wait = index.WaitForActiveShards == IndexState.AllShards ? shard.Copies.Count : index.WaitForActiveShards
@@ -193,7 +193,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     /// <summary>Returns the index's allocation filter. Filters are cached because a rehearsal reads them thousands of times.</summary>
     private AllocationFilter? FilterOf(IndexState index)
     {
-        var text = string.Join(' ', index.Settings.Where(IsFilter).Select(Text));
+        var text = string.Join(' ', index.Settings.Where(IsFilter).Select(FormatSetting));
         return text.Length == 0 ? null : _filters.GetValueOrDefault(text) ?? (_filters[text] = AllocationFilter.Of(text.Split(' ')));
     }
 
@@ -221,7 +221,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
         Target = copy.Target is { } target ? SlotOf(target.Name) : null,
     };
 
-    private ImmutableArray<ShutdownRecord> Records(ClusterState state) => state.Shutdowns.Count == 0 ? [] :
+    private ImmutableArray<ShutdownRecord> ShutdownRecordsOf(ClusterState state) => state.Shutdowns.Count == 0 ? [] :
     [
         .. state.Shutdowns.Values.Select(record => new ShutdownRecord(
             record.NodeId,
@@ -230,8 +230,8 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
             record.Reason)),
     ];
 
-    private static ImmutableArray<string> Settings(ClusterState state) => state.Persistent.Count + state.Transient.Count == 0 ? [] :
-        [.. state.Transient.UnionBy(state.Persistent, setting => setting.Key).Where(IsFilter).Select(Text)];
+    private static ImmutableArray<string> FilterSettings(ClusterState state) => state.Persistent.Count + state.Transient.Count == 0 ? [] :
+        [.. state.Transient.UnionBy(state.Persistent, setting => setting.Key).Where(IsFilter).Select(FormatSetting)];
 
     private int SlotOf(string name) => _slotOfName.GetValueOrDefault(name, ClusterSnapshot.Foreign);
 
@@ -240,5 +240,5 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
 
     private static bool IsShrinking(IndexState index) => index.LifecycleStep is var (action, step) && IlmWork.IsShrinking(action, step);
 
-    private static string Text(KeyValuePair<string, string> setting) => $"{setting.Key}={Exclusions.WithoutStamp(setting.Value)}";
+    private static string FormatSetting(KeyValuePair<string, string> setting) => $"{setting.Key}={Exclusions.WithoutStamp(setting.Value)}";
 }

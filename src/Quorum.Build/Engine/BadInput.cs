@@ -32,8 +32,8 @@ internal static class BadInput
     public static StageException Report(BuildInput input, StageException error)
     {
         if (error is InputException refusal) error = input.Located(refusal);
-        var work = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
-        ToActions(error, $"Refused, nothing was changed: {work} for the profile {input.Profile}{RunAt(input.Root)}");
+        var targetNames = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
+        ReportToGitHub(error, $"Refused, nothing was changed: {targetNames} for the profile {input.Profile}{CommitSuffix(input.Root)}");
         return new(DataOutput.Errors.Wrap($"{error}"), "", error);
     }
 
@@ -61,11 +61,11 @@ internal static class BadInput
     {
         // --skip may name only a dependency of the targets that the user invoked, as in "Deploy --skip ProvisionInfra". Refuse any other
         // name, because Nuke would silently ignore it.
-        var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
-        var expected = possible.Count == 0
+        var skippable = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
+        var expected = skippable.Count == 0
             ? "this run has no target that can be skipped"
-            : $"expected one of {string.Join(", ", possible)}";
-        var unskippable = input.Items(BuildShape.Skip).Except(possible);
+            : $"expected one of {string.Join(", ", skippable)}";
+        var unskippable = input.Items(BuildShape.Skip).Except(skippable);
 
         List<InputProblem> problems =
         [
@@ -76,25 +76,25 @@ internal static class BadInput
     }
 
     /// <summary>Returns the suffix " (run at COMMIT)" for a target's name. The suffix is empty without git or outside a CI job.</summary>
-    public static string RunAt(string root) =>
-        Invocation.Current is { IsJob: true } && RunReporter.CommitOf(root) is { } commit ? $" (run at {commit})" : "";
+    public static string CommitSuffix(string root) =>
+        Invocation.Current is { IsGitHubJob: true } && RunReporter.CommitOf(root) is { } commit ? $" (run at {commit})" : "";
 
     /// <summary>
     /// Shows an error in GitHub Actions, as annotations, a job summary and a step output. Used for errors outside the deployment stages,
     /// such as invalid input.
     /// </summary>
-    public static void ToActions(StageException error, string headline)
+    public static void ReportToGitHub(StageException error, string headline)
     {
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         if (!github.IsActive) return;
 
-        var lines = error is InputException input ? input.Problems.Select(Located) : [(null, $"{error}")];
+        var lines = error is InputException input ? input.Problems.Select(FileAndText) : [(null, $"{error}")];
         foreach (var (file, text) in lines.Take(StageException.LinesShown))
             github.Annotate(AnnotationLevel.Error, text, "Nothing was changed", file?.Name, file?.Line);
         github.AppendSummary(StepSummary.RenderFailure(headline, StageException.Few([.. lines.Select(line => line.Text)])));
         github.SetOutput("result", "failed");
 
-        static (InputPlace? File, string Text) Located(InputProblem problem) =>
+        static (InputPlace? File, string Text) FileAndText(InputProblem problem) =>
             (problem.Place is { IsFile: true } ? problem.Place : null, $"{problem}");
     }
 }

@@ -32,12 +32,12 @@ internal sealed class BuildSession
     private readonly bool _hasView;
     private Command? _running;
 
-    /// <param name="everything">Whether to show every item of every stage, as with <c>--verbosity verbose</c>.</param>
-    public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool everything, bool hasOwnTargets)
+    /// <param name="showsAllProgress">Whether to show every item of every stage, as with <c>--verbosity verbose</c>.</param>
+    public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool showsAllProgress, bool hasOwnTargets)
     {
         Commands = new(input);
         _hasView = plan.Any(command => command.IsView);
-        _display = new(_console, DataOutput.Screen) { ShowsEverything = everything };
+        _display = new(_console, DataOutput.Screen) { ShowsEverything = showsAllProgress };
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
             DryRun = input.IsOn(nameof(IClusterParameters.DryRun)),
@@ -66,9 +66,9 @@ internal sealed class BuildSession
         }
         catch (StageException failure)
         {
-            RedactedLog.LeaveOut(failure);
+            RedactedLog.MarkAsReported(failure);
             if (command.IsView)
-                BadInput.ToActions(failure, $"{Settings.ClusterName}: {command.Name}{BadInput.RunAt(Settings.Root)} failed");
+                BadInput.ReportToGitHub(failure, $"{Settings.ClusterName}: {command.Name}{BadInput.CommitSuffix(Settings.Root)} failed");
             throw;
         }
         finally
@@ -98,7 +98,7 @@ internal sealed class BuildSession
         var reports = new RunReports(Settings, _runner.Results, _runner.Subject, _console);
         var outcomes = _display.Outcomes;
         reports.ShowVerify();
-        RunSummary.WriteEnd(_console, _runner.Subject, [.. outcomes, .. _display.FailedViews], hasReport: outcomes.Count > 1);
+        RunSummary.WriteEnd(_console, _runner.Subject, [.. outcomes, .. _display.FailedViewCommands], hasReport: outcomes.Count > 1);
         if (outcomes.Exists(IsWorthAReport)) reports.Write(outcomes, _display.Failure);
 
         if (skipped.Count > 0) _console.Say($"Skipped: {string.Join(", ", skipped)}");

@@ -12,21 +12,21 @@ internal static class LogFolder
     private const int MaxConcurrentRuns = 50;
 
     // An open file marks the log folder as in use, so the file stays open until the process exits.
-    private static FileStream? _claim;
+    private static FileStream? _lockFile;
 
     /// <summary>
     /// Claims the first log folder that no other run is using: the default folder or one of its subfolders. Exits the process if it has no
     /// write permission.
     /// </summary>
-    public static AbsolutePath Claim(AbsolutePath usual, BuildInput input)
+    public static AbsolutePath Claim(AbsolutePath defaultFolder, BuildInput input)
     {
         for (var run = 1; ; run++)
         {
-            var folder = run == 1 ? usual : usual / "beside" / $"{run}";
+            var folder = run == 1 ? defaultFolder : defaultFolder / "beside" / $"{run}";
             try
             {
                 Directory.CreateDirectory(folder);
-                _claim = new FileStream(
+                _lockFile = new FileStream(
                     folder / "run.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
                 return folder;
             }

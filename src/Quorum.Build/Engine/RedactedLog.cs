@@ -11,14 +11,14 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEventSink
 {
-    private const string AlreadyReported = "quorum:told";
+    private const string AlreadyReportedKey = "quorum:told";
     private static readonly MessageTemplateParser Parser = new();
     private static ILogger? _installed;
 
     /// <summary>
     /// Keeps an error out of the log, because the final summary shows it in full. Nuke would otherwise repeat it with a stack trace.
     /// </summary>
-    public static void LeaveOut(Exception error) => error.Data[AlreadyReported] = true;
+    public static void MarkAsReported(Exception error) => error.Data[AlreadyReportedKey] = true;
 
     public static void Install(Redaction redaction)
     {
@@ -33,7 +33,7 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
 
     public void Emit(LogEvent logEvent)
     {
-        if (IsLeftOut(logEvent.Exception)) return;
+        if (IsAlreadyReported(logEvent.Exception)) return;
 
         var text = logEvent.RenderMessage();
         var error = logEvent.Exception?.ToString();
@@ -55,11 +55,11 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     private static bool IsExtensionTrace(LogEvent logEvent) =>
         logEvent.Level == LogEventLevel.Verbose && logEvent.MessageTemplate.Text.EndsWith("} ({Priority})", StringComparison.Ordinal);
 
-    private static bool IsLeftOut(Exception? error)
+    private static bool IsAlreadyReported(Exception? error)
     {
         for (var each = error; each is not null; each = each.InnerException)
         {
-            if (each.Data.Contains(AlreadyReported)) return true;
+            if (each.Data.Contains(AlreadyReportedKey)) return true;
         }
 
         return false;

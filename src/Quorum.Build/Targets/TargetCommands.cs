@@ -42,7 +42,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     public BuildImageCommand BuildImage => new(Confirm: Text(nameof(IDestroy.Confirm)))
     {
-        LeadsToTheCluster = input.Targets.Count == 0 || input.Targets.Except(ImageOnlyTargets).Any(),
+        IsPartOfDeployment = input.Targets.Count == 0 || input.Targets.Except(ImageOnlyTargets).Any(),
         SkipsTheStack = input.Items(BuildShape.Skip).Contains(nameof(IProvisionInfra.ProvisionInfra)),
     };
 

@@ -41,7 +41,7 @@ public sealed class Access : Part
         // the snapshot bucket and the backup bucket.
         if (config.BackupBucket != "")
             allPermissions.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupPermissions.AllowWrites($"{arn}/*") }));
-        var boundary = Boundary("boundary", "At most what the cluster's roles do together", allPermissions);
+        var boundary = BoundaryArn("boundary", "At most what the cluster's roles do together", allPermissions);
 
         var instanceRole = AddRole("instance", "ec2", "Instances of the slots", instancePermissions, boundary);
         InstanceProfile = AddProfile("instance", instanceRole);
@@ -90,7 +90,7 @@ public sealed class Access : Part
     private Role AddKibanaRole(Output<Statement[]> permissions)
     {
         // This role has its own permissions boundary, because the other roles' boundary policy is at IAM's size limit.
-        var boundary = Boundary(KibanaPermissions.BoundaryName, "At most what Kibana's role does", [permissions]);
+        var boundary = BoundaryArn(KibanaPermissions.BoundaryName, "At most what Kibana's role does", [permissions]);
         return AddRole(KibanaComponent.Name, "ecs-tasks", "ECS agent of Kibana's task", permissions, boundary);
     }
 
@@ -98,7 +98,7 @@ public sealed class Access : Part
     /// Returns the ARN of the IAM permissions boundary, as set by the permissionsBoundary option. For "own", creates the boundary policy
     /// first. For "off", returns null.
     /// </summary>
-    private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> permissions)
+    private Output<string>? BoundaryArn(string name, string description, IEnumerable<Output<Statement[]>> permissions)
     {
         if (Config.PermissionsBoundary == "off") return null;
         if (Config.PermissionsBoundary != "own") return Output.Create(Config.PermissionsBoundary);
@@ -151,13 +151,13 @@ public sealed class Access : Part
     [
         Allow("AgentLooksUpItsEndpointBeforeItKnowsACluster", "ecs:DiscoverPollEndpoint", ["*"]),
         Allow("TheInstanceJoinsItsCluster", "ecs:RegisterContainerInstance DeregisterContainerInstance",
-            [OfCluster("cluster")]),
+            [EcsArn("cluster")]),
         Allow("ContainerInstancesAreNamedByEcs",
             """
             ecs:Poll StartTelemetrySession SubmitAttachmentStateChanges SubmitContainerStateChange SubmitTaskStateChange
             UpdateContainerInstancesState PutSystemLogEvents
             """,
-            [$"{OfCluster("container-instance")}/*", OfCluster("cluster")]),
+            [$"{EcsArn("container-instance")}/*", EcsArn("cluster")]),
         Allow("DescribeHasNoResourceLevel", "ec2:DescribeVolumes", ["*"]),
         Allow("VolumesAndInstancesOfThisClusterByTag", "ec2:AttachVolume",
             [Config.Arn("ec2", "volume/*"), Config.Arn("ec2", "instance/*")],
@@ -165,9 +165,9 @@ public sealed class Access : Part
         Allow("TheSlotsPrivateName", "route53:ChangeResourceRecordSets", [zoneArn]),
         Allow("AgeOfTheLastSnapshotForItsAlarm", "s3:GetObject", [$"{bucketArn}/{Snapshots.LatestKey}"]),
         Allow("TheSlotAsksItsNodeForItsMetrics", "ssm:GetParameter",
-            Parameters("ca-certificate", "users/metrics", "users/quorum-metrics-?")),
+            ParameterArns("ca-certificate", "users/metrics", "users/quorum-metrics-?")),
         .. When(Config.Bastion, Allow("ASlotStandsInForALostBastion", "ssm:GetParameters",
-            Parameters("ca-certificate", "users/quorum-deploy-?", "users/quorum-smoke-?"))),
+            ParameterArns("ca-certificate", "users/quorum-deploy-?", "users/quorum-smoke-?"))),
         Allow("MetricsHaveNoResourceLevel", "cloudwatch:PutMetricData", ["*"],
             ("StringEquals", "cloudwatch:namespace", [Observability.MetricNamespace])),
         SessionManager,
@@ -191,7 +191,7 @@ public sealed class Access : Part
         Allow("TokenIsForTheWholeRegistry", "ecr:GetAuthorizationToken", ["*"]),
         Allow("PullsTheImage", "ecr:BatchCheckLayerAvailability BatchGetImage GetDownloadUrlForLayer", [repositoryArn]),
         Allow("StreamsAreNamedByTask", "logs:CreateLogStream PutLogEvents", [$"{logsArn}:*"]),
-        Allow("SecretsOfThisClustersTasks", "ssm:GetParameters", Parameters(secrets)),
+        Allow("SecretsOfThisClustersTasks", "ssm:GetParameters", ParameterArns(secrets)),
         .. When(keyArn.Length > 0, Allow("ParametersAndLogsAreEncrypted",
             "kms:Decrypt DescribeKey Encrypt GenerateDataKey ReEncryptFrom ReEncryptTo", [keyArn])),
     ];
@@ -220,7 +220,7 @@ public sealed class Access : Part
     [
         SessionManager,
         Allow("WhatCurlNeedsOfThisCluster", "ssm:GetParameter GetParameters",
-            Parameters("ca-certificate", "elastic-password", "elastic-password-next", "users/*")),
+            ParameterArns("ca-certificate", "elastic-password", "elastic-password-next", "users/*")),
         .. When(keyArn.Length > 0, Allow("ParametersAreEncrypted", "kms:Decrypt", [keyArn])),
     ];
 
@@ -232,8 +232,8 @@ public sealed class Access : Part
         """,
         ["*"]);
 
-    private string OfCluster(string kind) => Config.Arn("ecs", $"{kind}/{Config.ClusterName}");
+    private string EcsArn(string kind) => Config.Arn("ecs", $"{kind}/{Config.ClusterName}");
 
-    private string[] Parameters(params string[] names) =>
+    private string[] ParameterArns(params string[] names) =>
         [.. names.Select(name => Config.Arn("ssm", $"parameter{Config.ParameterPath}/{name}"))];
 }

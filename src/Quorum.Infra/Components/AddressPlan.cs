@@ -10,19 +10,20 @@ namespace Quorum.Infra.Components;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AddressPlan(string vpcCidr)
 {
-    internal const int Places = 4;
+    internal const int MaxZones = 4;
 
-    private const int PrivateBits = 2, PublicBits = 4, FirstPublic = 12;
-    private const int Spare = 3, SpareBits = 5, SparePrivate = 30, SparePublic = 31;
+    private const int PrivateBits = 2, PublicBits = 4, FirstPublicIndex = 12;
+    private const int SpareZone = 3, SpareBits = 5, SparePrivateIndex = 30, SparePublicIndex = 31;
     private const int AddressBits = 32;
 
     private readonly IPNetwork vpc = IPNetwork.Parse(vpcCidr);
 
-    public string Private(int zone) => zone == Spare ? Cut(SpareBits, SparePrivate) : Cut(PrivateBits, zone);
+    public string Private(int zone) => zone == SpareZone ? SubnetCidr(SpareBits, SparePrivateIndex) : SubnetCidr(PrivateBits, zone);
 
-    public string Public(int zone) => zone == Spare ? Cut(SpareBits, SparePublic) : Cut(PublicBits, FirstPublic + zone);
+    public string Public(int zone) =>
+        zone == SpareZone ? SubnetCidr(SpareBits, SparePublicIndex) : SubnetCidr(PublicBits, FirstPublicIndex + zone);
 
-    private string Cut(int bits, int index)
+    private string SubnetCidr(int bits, int index)
     {
         var prefix = vpc.PrefixLength + bits;
         var offset = (uint)index << (AddressBits - prefix);

@@ -20,7 +20,7 @@ public sealed class Bastion : Part
 
     // Disable the AMI's ECS agent, because the bastion joins no cluster. Install the AWS CLI if the AMI lacks it. The SSM agent is stopped
     // meanwhile, so that no command runs before the CLI is installed.
-    private const string SetUp = """
+    private const string SetupScript = """
         systemctl mask --now --no-block ecs
         systemctl stop amazon-ssm-agent
         until command -v aws >/dev/null || dnf install -y -q awscli-2; do sleep 5; done
@@ -49,7 +49,7 @@ public sealed class Bastion : Part
         var hasOwnAmi = Config.BastionAmiId.Length > 0;
         var ami = hasOwnAmi ? Config.BastionAmiId : context.AmiOf(type);
         var machine = Machine(GroupName(Config), type, ami, context.Access.BastionProfile!, hops: 1, context.Encryption.KeyArn);
-        var script = $"#!/bin/bash\n{BootCommands}{SetUp}".ReplaceLineEndings("\n");
+        var script = $"#!/bin/bash\n{BootCommands}{SetupScript}".ReplaceLineEndings("\n");
         machine.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(script));
         machine.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
         machine.Tags = Tags(TemplateName);
@@ -57,8 +57,8 @@ public sealed class Bastion : Part
 
         // Ignore AMI changes unless the AMI is pinned. Otherwise every new AMI that AWS recommends would appear as a change.
         var options = Child;
-        var keepsItsImage = !hasOwnAmi && !Config.PinsAmiOf(type) && !Config.Moving.Contains(TemplateName);
-        if (keepsItsImage) options.IgnoreChanges.Add("imageId");
+        var ignoresAmiChanges = !hasOwnAmi && !Config.PinsAmiOf(type) && !Config.Moving.Contains(TemplateName);
+        if (ignoresAmiChanges) options.IgnoreChanges.Add("imageId");
 
         return new(TemplateName, machine, options);
     }
@@ -67,7 +67,7 @@ public sealed class Bastion : Part
     {
         var subnets = context.Network.PrivateSubnets.Select(subnet => subnet.Id).ToArray();
         var args = OneInstance(GroupName(Config), template, subnets, InstanceTags);
-        _ = new Group("bastion-group", args, After(context.BeforeTheFirstBoot));
+        _ = new Group("bastion-group", args, After(context.BootDependencies));
     }
 
     private void AddDocuments()

@@ -16,13 +16,13 @@ public sealed class Cluster : ComponentResource
     private Cluster(
         InfraConfig config,
         IReadOnlyDictionary<bool, string> amis,
-        ExistingNetwork? given,
+        ExistingNetwork? existingNetwork,
         ComponentResourceOptions options)
         : base("quorum:index:Cluster", config.ClusterName, options)
     {
         Config = config;
 
-        Network = new Network(config, this) { Given = given };
+        Network = new Network(config, this) { Given = existingNetwork };
         Firewall = new Firewall(config, Network, this);
         Resource[] endpoints = config.InterfaceEndpoints ? [new Endpoints(config, Network, Firewall, this)] : [];
         var encryption = new Encryption(config, this);
@@ -35,15 +35,15 @@ public sealed class Cluster : ComponentResource
 
         var context = new SlotContext(Network, Firewall, encryption, discovery, access, type => amis[IsArm(type)])
         {
-            BeforeTheFirstBoot = [Network, Firewall, access, discovery.Authority, .. endpoints],
+            BootDependencies = [Network, Firewall, access, discovery.SoaRecord, .. endpoints],
         };
         var allSlots = config.Kept.AddTo(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
         var slots = allSlots.FindAll(slot => slot.Spec.State != SlotState.Removed);
         slots.ForEach(observability.Watch);
         if (config.Bastion) _ = new Bastion(config, context, this);
 
-        var made = CollectArns(discovery, encryption);
-        var trust = config.GitHubRepository.Length > 0 ? new GitHubTrust(config, access, made, this) : null;
+        var createdArns = CollectArns(discovery, encryption);
+        var trust = config.GitHubRepository.Length > 0 ? new GitHubTrust(config, access, createdArns, this) : null;
 
         Outputs = new Dictionary<string, object?>
         {
@@ -69,7 +69,7 @@ public sealed class Cluster : ComponentResource
             ["keptVolumes"] = Output.All(allSlots.Except(slots).Select(Describe)),
             ["unsettled"] = config.Kept is not { Seeds: [], Targets: [] },
             ["mastersInParameters"] = true,
-            [QuorumRelease.Output] = QuorumRelease.Current,
+            [QuorumRelease.OutputName] = QuorumRelease.Current,
         };
 
         if (config.AlarmEmails.Count > 0) Outputs["alarmEmails"] = string.Join(',', config.AlarmEmails);
@@ -80,7 +80,7 @@ public sealed class Cluster : ComponentResource
         {
             var kibana = new KibanaComponent(config, Network, Firewall, access, this);
             Outputs[KibanaComponent.Name] = kibana.Outputs;
-            trust?.LetDeployKibana(access.KibanaRole!, Network);
+            trust?.GrantKibanaDeploy(access.KibanaRole!, Network);
         }
 
         RegisterOutputs();
@@ -102,12 +102,12 @@ public sealed class Cluster : ComponentResource
         // Include zones that AWS reports as impaired. Otherwise the stack could not be changed during a zone outage.
         var zones = await GetAvailabilityZones.InvokeAsync(new());
         var zoneProblems = ZoneProblems(config, zones.Names);
-        var given = await ExistingNetwork.FindAsync(config);
-        List<ConfigProblem> problems = [.. given?.Problems ?? [], .. zoneProblems];
+        var existingNetwork = await ExistingNetwork.FindAsync(config);
+        List<ConfigProblem> problems = [.. existingNetwork?.Problems ?? [], .. zoneProblems];
         if (problems.Count > 0) throw new RunException(new InfraConfigException(problems).Message);
 
         var amis = await FindAmisAsync(config);
-        return new Cluster(config, amis, given, options ?? new());
+        return new Cluster(config, amis, existingNetwork, options ?? new());
     }
 
     private static ConfigProblem[] ZoneProblems(InfraConfig config, IReadOnlyList<string> available)

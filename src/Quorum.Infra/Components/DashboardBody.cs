@@ -13,17 +13,17 @@ internal static class DashboardBody
     {
         // In the SearchTime and IndexingTime metrics, SampleCount is the number of shard operations and Average is their mean duration. The
         // function put_work in report.sh publishes both metrics.
-        (string Title, string Expression)[] shown =
+        (string Title, string Expression)[] allGraphs =
         [
-            ("Shard searches a second", $"{Search("Cluster", "SearchTime", "SampleCount")} / {Period}"),
-            ("Milliseconds for a shard search", Search("Cluster", "SearchTime", "Average")),
+            ("Shard searches a second", $"{SearchExpression("Cluster", "SearchTime", "SampleCount")} / {Period}"),
+            ("Milliseconds for a shard search", SearchExpression("Cluster", "SearchTime", "Average")),
             ("Documents indexed a second, with replicas",
-                $"{Search("Cluster", "IndexingTime", "SampleCount")} / {Period}"),
-            ("Milliseconds to index a document", Search("Cluster", "IndexingTime", "Average")),
-            .. graphs.Select(graph => (graph.Metric, Search(graph.Dimensions, graph.Metric, graph.Statistic))),
+                $"{SearchExpression("Cluster", "IndexingTime", "SampleCount")} / {Period}"),
+            ("Milliseconds to index a document", SearchExpression("Cluster", "IndexingTime", "Average")),
+            .. graphs.Select(graph => (graph.Metric, SearchExpression(graph.Dimensions, graph.Metric, graph.Statistic))),
         ];
 
-        var widgets = shown.Select((graph, index) => new
+        var widgets = allGraphs.Select((graph, index) => new
         {
             type = "metric",
             x = index % Columns * Width,
@@ -42,7 +42,7 @@ internal static class DashboardBody
         return JsonSerializer.Serialize(new { widgets });
 
         // A search expression finds the slots dynamically, so the dashboard does not change when slots are added or removed.
-        string Search(string dimensions, string metric, string statistic) =>
+        string SearchExpression(string dimensions, string metric, string statistic) =>
             $"SEARCH('{{{Observability.MetricNamespace},{dimensions}}} "
             + $"MetricName=\"{metric}\" Cluster=\"{config.ClusterName}\"', '{statistic}', {Period})";
     }

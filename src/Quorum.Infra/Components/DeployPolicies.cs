@@ -8,19 +8,19 @@ namespace Quorum.Infra.Components;
 /// <summary>Writes the IAM policies of the roles that GitHub's workflows assume.</summary>
 internal static class DeployPolicies
 {
-    public const string ReadsImages =
+    public const string EcrReadActions =
         """
         ecr:BatchCheckLayerAvailability DescribeImageScanFindings DescribeImages DescribeRepositories GetDownloadUrlForLayer
         BatchGetImage GetLifecyclePolicy
         """;
 
-    public const string PushesImages =
+    public const string EcrPushActions =
         """
         ecr:BatchDeleteImage BatchGetImage CompleteLayerUpload CreateRepository InitiateLayerUpload PutImage
         PutImageScanningConfiguration PutImageTagMutability PutLifecyclePolicy StartImageScan TagResource UploadLayerPart
         """;
 
-    private const string LookupsOfAGivenNetwork =
+    private const string ExistingNetworkLookups =
         " DescribePrefixLists DescribeRouteTables DescribeSubnets DescribeVpcAttribute"
         + " DescribeVpcEndpoints DescribeVpcs";
 
@@ -37,12 +37,12 @@ internal static class DeployPolicies
             .. Read(config),
             Allow("WritesReachThePrivateClusterByRunCommand", "ssm:SendCommand",
                 [$"arn:aws:ssm:{config.Region}::document/AWS-RunShellScript"]),
-            Allow("PushesChecksAndProtectsImages", PushesImages, [RepositoryArn(config)]),
+            Allow("PushesChecksAndProtectsImages", EcrPushActions, [RepositoryArn(config)]),
             Allow("EnhancedScansHaveNoResourceLevel", "inspector2:ListCoverage ListFindings", ["*"]),
             Allow("ServicesAndTasksOfThisClusterOnly",
                 "ecs:CreateService DeleteService PutAttributes StopTask TagResource UpdateContainerInstancesState "
                     + "UpdateService",
-                [.. OfCluster(config, "container-instance", "service", "task"), .. definitions]),
+                [.. EcsArns(config, "container-instance", "service", "task"), .. definitions]),
             Allow("DeadInstancesLeaveTheCluster", "ecs:DeregisterContainerInstance", [ClusterArn(config)]),
             Allow("InstancesPullTheImageBeforeARoll", "ecs:StartTask", [pull],
                 ("ArnEquals", "ecs:cluster", [ClusterArn(config)])),
@@ -86,15 +86,15 @@ internal static class DeployPolicies
     // ProvisionInfra's permissions are split into three policies, because IAM allows 10240 characters for all inline policies of a role and
     // 6144 for each managed policy.
 
-    public static string ProvisionEc2(InfraConfig config, MadeArns made) =>
-        Document([.. ProvisioningRights.Ec2(config, made), .. ProvisioningRights.Key(config, made)]);
+    public static string ProvisionEc2(InfraConfig config, MadeArns createdArns) =>
+        Document([.. ProvisioningRights.Ec2(config, createdArns), .. ProvisioningRights.Key(config, createdArns)]);
 
-    public static string ProvisionNamed(InfraConfig config, MadeArns made)
+    public static string ProvisionNamed(InfraConfig config, MadeArns createdArns)
     {
         var serviceRoles = $"arn:aws:iam::{config.AccountId}:role/aws-service-role/*";
         return Document(
         [
-            .. ProvisioningRights.Named(config, made),
+            .. ProvisioningRights.Named(config, createdArns),
             Allow("TheRecommendedAmi", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
             Allow("InstancesRunWithTheseTwoRoles", "iam:PassRole",
                 [config.IamArn("role", "instance"), config.IamArn("role", "bastion")],
@@ -105,35 +105,35 @@ internal static class DeployPolicies
         ]);
     }
 
-    public static string ProvisionState(InfraConfig config, StatePermissions state, MadeArns made) =>
-        Document([.. state.Read, .. state.Write, .. ProvisioningRights.Reading(config, made), ReadsConsoles(config)]);
+    public static string ProvisionState(InfraConfig config, StatePermissions state, MadeArns createdArns) =>
+        Document([.. state.Read, .. state.Write, .. ProvisioningRights.Reading(config, createdArns), ReadConsoleOutput(config)]);
 
-    public static string Nightly(InfraConfig config, StatePermissions state, MadeArns made) => Document(
+    public static string Nightly(InfraConfig config, StatePermissions state, MadeArns createdArns) => Document(
     [
         .. Read(config),
         .. state.Read,
-        ReadsConsoles(config),
+        ReadConsoleOutput(config),
         Allow("WhetherAVolumeIsImpaired", "ec2:DescribeVolumeStatus", ["*"]),
         Allow("WhetherSomebodyOpenedAPort", "ec2:DescribeSecurityGroupRules", ["*"]),
         // The nightly workflow's IAM role logs in to Elasticsearch as the smoke test's user. The role cannot read the nodes' private keys,
         // or the passwords of the superuser and the deploy user.
         Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
-        Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),
+        Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", PlanLookupActions(config), ["*"]),
         // Let the nightly role list Elasticsearch's keystore secrets in SSM, but not decrypt them. Plan can run with this role, and needs
         // only their version numbers. The Deny must be explicit, because SSM's AWS-managed KMS key lets every role in the account decrypt
         // through SSM.
-        Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
+        Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [KeystoreArn(config)]),
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,
             Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [KibanaComponent.RepositoryArn(config)])),
         .. AlarmTopic.NightlyPermissions(config),
         Allow("TheRecommendedAmiToPin", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
-        .. When(made.Key.Length > 0,
-            Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key],
+        .. When(createdArns.Key.Length > 0,
+            Allow("ParametersAreEncrypted", "kms:Decrypt", [createdArns.Key],
                 ProvisioningRights.OnlyThroughItsServices(config))),
     ]);
 
-    private static Statement ReadsConsoles(InfraConfig config) => Allow(
+    private static Statement ReadConsoleOutput(InfraConfig config) => Allow(
         "WhyABootFails", "ec2:GetConsoleOutput", [config.Arn("ec2", "instance/*")],
         ("StringEquals", "aws:ResourceTag/quorum:cluster", [config.ClusterName]));
 
@@ -144,16 +144,16 @@ internal static class DeployPolicies
         return [.. names.Select(name => ParameterArn(config, name))];
     }
 
-    private static string LookupsOfAPlan(InfraConfig config)
+    private static string PlanLookupActions(InfraConfig config)
     {
-        const string always = "ec2:DescribeAccountAttributes DescribeAddresses DescribeAvailabilityZones";
-        return config.VpcId.Length > 0 ? always + LookupsOfAGivenNetwork : always;
+        const string baseActions = "ec2:DescribeAccountAttributes DescribeAddresses DescribeAvailabilityZones";
+        return config.VpcId.Length > 0 ? baseActions + ExistingNetworkLookups : baseActions;
     }
 
     private static Statement DenyDecryptingSecureSettings(InfraConfig config)
     {
         var decrypt = Allow("SecureSettingsStaySecret", "kms:Decrypt", ["*"],
-            ("StringLike", "kms:EncryptionContext:PARAMETER_ARN", [$"{Keystore(config)}/*"]));
+            ("StringLike", "kms:EncryptionContext:PARAMETER_ARN", [$"{KeystoreArn(config)}/*"]));
         return decrypt with { Effect = "Deny" };
     }
 
@@ -171,7 +171,7 @@ internal static class DeployPolicies
             pricing:GetProducts ssm:DescribeInstanceInformation GetCommandInvocation sts:GetCallerIdentity
             """,
             ["*"]),
-        Allow("TheImageItsScanAndItsRetention", ReadsImages, [RepositoryArn(config)]),
+        Allow("TheImageItsScanAndItsRetention", EcrReadActions, [RepositoryArn(config)]),
         Allow("PartsOfThisClusterOnly",
             """
             ecs:DescribeClusters DescribeContainerInstances DescribeServiceDeployments DescribeServices DescribeTasks ListAttributes
@@ -179,7 +179,7 @@ internal static class DeployPolicies
             """,
             [
                 ClusterArn(config),
-                .. OfCluster(config, "container-instance", "service", "service-deployment", "task"),
+                .. EcsArns(config, "container-instance", "service", "service-deployment", "task"),
             ]),
         // ListServices and ListTasks have no resource ARN when they list an entire cluster, so a condition restricts them instead.
         Allow("ListsOfThisClusterByCondition", "ecs:ListServices ListTasks", ["*"],
@@ -188,11 +188,11 @@ internal static class DeployPolicies
             [config.Arn("logs", $"log-group:{config.LogGroup}:*")]),
         Allow("AsksThePrivateClusterAsItsSmokeUser", "ssm:SendCommand", [SmokeDocument.Arn(config)]),
         Allow("TunnelsToThisClusterOnly", "ssm:StartSession", [TunnelDocument.Arn(config)]),
-        Allow("TheBastionByItsTag", "ssm:SendCommand StartSession", [config.Arn("ec2", "instance/*")], NoShell,
+        Allow("TheBastionByItsTag", "ssm:SendCommand StartSession", [config.Arn("ec2", "instance/*")], NoShellCondition,
             ("StringEquals", "ssm:resourceTag/quorum:cluster", [config.ClusterName]),
             ("StringEquals", "ssm:resourceTag/quorum:role", ["bastion"])),
         Allow("ASlotStandsInForALostBastion", "ssm:SendCommand StartSession",
-            [config.Arn("ec2", "instance/*")], NoShell,
+            [config.Arn("ec2", "instance/*")], NoShellCondition,
             ("StringEquals", "ssm:resourceTag/quorum:cluster", [config.ClusterName]),
             ("StringLike", "ssm:resourceTag/quorum:slot", ["es-*"])),
         // Let callers resume and terminate only their own SSM sessions. A session's ARN does not contain the caller's aws:userid, so the
@@ -206,7 +206,7 @@ internal static class DeployPolicies
     /// An IAM condition that blocks shell sessions. Without it, a caller could get a shell by calling ssm:StartSession with no document.
     /// With it, AWS requires permission for the default shell document, which the workflows' roles do not have.
     /// </summary>
-    private static (string, string, string[]) NoShell => ("BoolIfExists", "ssm:SessionDocumentAccessCheck", ["true"]);
+    private static (string, string, string[]) NoShellCondition => ("BoolIfExists", "ssm:SessionDocumentAccessCheck", ["true"]);
 
     private static string ClusterArn(InfraConfig config) => config.Arn("ecs", $"cluster/{config.ClusterName}");
 
@@ -215,8 +215,8 @@ internal static class DeployPolicies
     private static string ParameterArn(InfraConfig config, string name) =>
         config.Arn("ssm", $"parameter{config.ParameterPath}/{name}");
 
-    private static string Keystore(InfraConfig config) => ParameterArn(config, "keystore");
+    private static string KeystoreArn(InfraConfig config) => ParameterArn(config, "keystore");
 
-    private static IEnumerable<string> OfCluster(InfraConfig config, params string[] kinds) =>
+    private static IEnumerable<string> EcsArns(InfraConfig config, params string[] kinds) =>
         kinds.Select(kind => config.Arn("ecs", $"{kind}/{config.ClusterName}/*"));
 }

@@ -18,11 +18,11 @@ public sealed class Discovery : Part
     /// <summary>The names of the SSM parameters that list the seed hosts and the initial master nodes.</summary>
     internal const string SeedHosts = "seed-hosts", InitialMasters = "initial-masters";
 
-    private const int DeregistrationSeconds = 30, HealthSeconds = 10, HealthCount = 2, DrainingSeconds = 300;
+    private const int DeregistrationSeconds = 30, HealthIntervalSeconds = 10, HealthCheckThreshold = 2, UnhealthyDrainSeconds = 300;
 
     internal const string ZoneName = "dns-zone";
 
-    private const int MissingNameSeconds = 10;
+    private const int NegativeCacheSeconds = 10;
 
     /// <summary>
     /// The SOA record that Route 53 gives every private zone, without its last field, which is the negative caching TTL.
@@ -46,7 +46,7 @@ public sealed class Discovery : Part
             Vpcs = new ZoneVpcArgs { VpcId = network.Vpc.Id },
             Tags = Tags(ZoneName),
         }, options);
-        Authority = AddAuthority();
+        SoaRecord = AddSoaRecord();
         if (config.LoadBalancer) AddLoadBalancing(network, firewall);
         AddMasterLists();
         RegisterOutputs();
@@ -55,7 +55,7 @@ public sealed class Discovery : Part
     public Zone Zone { get; }
 
     /// <summary>The zone's SOA record.</summary>
-    internal Record Authority { get; }
+    internal Record SoaRecord { get; }
 
     public LoadBalancer? Balancer { get; private set; }
 
@@ -68,15 +68,15 @@ public sealed class Discovery : Part
     /// Shortens the negative caching TTL. The first nodes look up masters that have not booted yet, and with Route 53's default SOA record,
     /// the VPC's resolver would keep returning "no such name" for five minutes.
     /// </summary>
-    private Record AddAuthority()
+    private Record AddSoaRecord()
     {
         var args = new RecordArgs
         {
             ZoneId = Zone.ZoneId,
             Name = Config.DnsZone,
             Type = "SOA",
-            Ttl = MissingNameSeconds,
-            Records = $"{StartOfAuthority} {MissingNameSeconds}",
+            Ttl = NegativeCacheSeconds,
+            Records = $"{StartOfAuthority} {NegativeCacheSeconds}",
             AllowOverwrite = true,
         };
         // Pulumi must not try to delete the SOA record. Route 53 removes it only when the hosted zone is deleted.
@@ -121,17 +121,17 @@ public sealed class Discovery : Part
 
     private LoadBalancer AddBalancer(Network network, Firewall firewall)
     {
-        var isShared = Config.EndpointPrincipals.Count > 0;
-        var notLeftYet = (Config.Kept.BalancerSubnets ?? []).Select(id => Output.Create(id));
+        var usesPrivateLink = Config.EndpointPrincipals.Count > 0;
+        var keptSubnetIds = (Config.Kept.BalancerSubnets ?? []).Select(id => Output.Create(id));
         return new LoadBalancer("balancer", new()
         {
             Name = $"{Config.ClusterName}-es",
             Internal = true,
             LoadBalancerType = "network",
-            Subnets = network.AllPrivateSubnets.Select(subnet => subnet.Id).Concat(notLeftYet).ToArray(),
+            Subnets = network.AllPrivateSubnets.Select(subnet => subnet.Id).Concat(keptSubnetIds).ToArray(),
             SecurityGroups = firewall.Balancer!.Id,
             // Exempt PrivateLink traffic from the inbound rules, because the rules do not list the addresses of PrivateLink clients.
-            EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = isShared ? (Input<string>)"off" : null,
+            EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = usesPrivateLink ? (Input<string>)"off" : null,
             // Cross-zone load balancing keeps serving a zone's clients while that zone's only data slot restarts.
             EnableCrossZoneLoadBalancing = true,
             EnableDeletionProtection = false,
@@ -156,15 +156,15 @@ public sealed class Discovery : Part
                 // open.
                 Protocol = "TCP",
                 Port = $"{Firewall.ReadinessPort}",
-                Interval = HealthSeconds,
-                HealthyThreshold = HealthCount,
-                UnhealthyThreshold = HealthCount,
+                Interval = HealthIntervalSeconds,
+                HealthyThreshold = HealthCheckThreshold,
+                UnhealthyThreshold = HealthCheckThreshold,
             },
             // Keep existing connections to an unhealthy target open until the node itself closes them.
             TargetHealthStates = new TargetGroupTargetHealthStateArgs
             {
                 EnableUnhealthyConnectionTermination = false,
-                UnhealthyDrainingInterval = DrainingSeconds,
+                UnhealthyDrainingInterval = UnhealthyDrainSeconds,
             },
             Tags = Tags("balancer-targets"),
         }, Child);

@@ -23,7 +23,7 @@ public sealed class Endpoints : Part
     public Endpoints(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("Endpoints", "endpoints", config, parent)
     {
-        var missing = Services.Except(network.Given?.Served ?? []);
+        var missing = Services.Except(network.Given?.ServicesWithEndpoint ?? []);
         foreach (var service in missing.Where(ExistsInRegion))
         {
             var name = $"endpoint-{service.Replace('.', '-')}";

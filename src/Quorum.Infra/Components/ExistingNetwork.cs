@@ -10,13 +10,13 @@ internal sealed class ExistingNetwork
     public List<ConfigProblem> Problems { get; } = [];
 
     /// <summary>The VPC's address blocks.</summary>
-    public List<string> Blocks { get; } = [];
+    public List<string> CidrBlocks { get; } = [];
 
     /// <summary>
     /// The AWS services that already have an endpoint with private DNS in the VPC, created outside this stack. A VPC can have only one such
     /// endpoint per service.
     /// </summary>
-    public List<string> Served { get; } = [];
+    public List<string> ServicesWithEndpoint { get; } = [];
 
     /// <summary>Looks up the VPC and the subnets before anything is planned.</summary>
     /// <returns>Null if the cluster creates its own network.</returns>
@@ -24,12 +24,12 @@ internal sealed class ExistingNetwork
     {
         if (config.VpcId.Length == 0) return null;
 
-        var given = new ExistingNetwork();
-        await given.CheckAsync("vpcId", config.VpcId, () => given.InspectVpcAsync(config));
+        var network = new ExistingNetwork();
+        await network.CheckAsync("vpcId", config.VpcId, () => network.InspectVpcAsync(config));
         foreach (var (index, id) in config.SubnetIds.Index())
-            await given.CheckAsync("subnetIds", id, () => InspectSubnetAsync(config, id, index));
+            await network.CheckAsync("subnetIds", id, () => InspectSubnetAsync(config, id, index));
 
-        return given;
+        return network;
     }
 
     /// <summary>Checks an existing VPC or subnet. Reports each requirement that it does not meet, or that it cannot be read.</summary>
@@ -52,12 +52,12 @@ internal sealed class ExistingNetwork
     {
         var vpc = await GetVpc.InvokeAsync(new() { Id = config.VpcId });
         var associated = vpc.CidrBlockAssociations.Where(block => block.State == "associated");
-        Blocks.AddRange(associated.Select(block => block.CidrBlock));
+        CidrBlocks.AddRange(associated.Select(block => block.CidrBlock));
 
         if (config.InterfaceEndpoints)
         {
             foreach (var service in Endpoints.Services)
-                if (await IsServedAsync(config, service)) Served.Add(service);
+                if (await HasOtherEndpointAsync(config, service)) ServicesWithEndpoint.Add(service);
         }
 
         if (vpc.EnableDnsSupport && vpc.EnableDnsHostnames) return [];
@@ -79,24 +79,24 @@ internal sealed class ExistingNetwork
         return unmet;
     }
 
-    private static async Task<bool> IsServedAsync(InfraConfig config, string service)
+    private static async Task<bool> HasOtherEndpointAsync(InfraConfig config, string service)
     {
         var name = Endpoints.NameOf(config, service);
         var tags = new Dictionary<string, string> { ["quorum:cluster"] = config.ClusterName };
 
-        var ours = new GetVpcEndpointArgs { VpcId = config.VpcId, ServiceName = name, Tags = tags };
-        var clusterHasItsOwn = await HasPrivateNamesAsync(ours) is not null;
-        if (clusterHasItsOwn) return false;
+        var ownEndpoint = new GetVpcEndpointArgs { VpcId = config.VpcId, ServiceName = name, Tags = tags };
+        var hasOwnEndpoint = await HasPrivateDnsAsync(ownEndpoint) is not null;
+        if (hasOwnEndpoint) return false;
 
         var anyAvailable = new GetVpcEndpointArgs { VpcId = config.VpcId, ServiceName = name, State = "available" };
-        return await HasPrivateNamesAsync(anyAvailable) is true;
+        return await HasPrivateDnsAsync(anyAvailable) is true;
     }
 
     /// <summary>
     /// Returns whether the matching VPC endpoint has private DNS enabled, or null if no endpoint matches. If several match, Pulumi cannot
     /// read any of them, so this method assumes that private DNS is enabled.
     /// </summary>
-    private static async Task<bool?> HasPrivateNamesAsync(GetVpcEndpointArgs wanted)
+    private static async Task<bool?> HasPrivateDnsAsync(GetVpcEndpointArgs wanted)
     {
         // Pulumi's VPC endpoint lookup throws unless exactly one endpoint matches. The error message distinguishes no match from several
         // matches.
@@ -105,11 +105,11 @@ internal sealed class ExistingNetwork
             var endpoint = await GetVpcEndpoint.InvokeAsync(wanted);
             return endpoint.PrivateDnsEnabled;
         }
-        catch (Exception none) when (none.Message.Contains("no matching EC2 VPC Endpoint", StringComparison.Ordinal))
+        catch (Exception notFound) when (notFound.Message.Contains("no matching EC2 VPC Endpoint", StringComparison.Ordinal))
         {
             return null;
         }
-        catch (Exception many) when (many.Message.Contains("multiple EC2 VPC Endpoints", StringComparison.Ordinal))
+        catch (Exception ambiguous) when (ambiguous.Message.Contains("multiple EC2 VPC Endpoints", StringComparison.Ordinal))
         {
             return true;
         }

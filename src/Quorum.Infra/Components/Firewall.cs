@@ -22,10 +22,10 @@ public sealed class Firewall : Part
     {
         this.network = network;
 
-        Slots = Group("slots", "Elasticsearch nodes");
-        Clients = Group("clients", "May use Elasticsearch through its load balancer");
-        Between("transport", Slots, Slots, TransportPort, "Elasticsearch transport between the slots");
-        Out("slots-https", Slots, "AWS services and the image registry through NAT or endpoints");
+        Slots = AddGroup("slots", "Elasticsearch nodes");
+        Clients = AddGroup("clients", "May use Elasticsearch through its load balancer");
+        AllowBetween("transport", Slots, Slots, TransportPort, "Elasticsearch transport between the slots");
+        AllowEgress("slots-https", Slots, "AWS services and the image registry through NAT or endpoints");
 
         // The order matters, because each security group's rules refer to groups that were created earlier.
         if (config.LoadBalancer) Balancer = AddBalancer();
@@ -33,7 +33,7 @@ public sealed class Firewall : Part
         if (config.Kibana) Kibana = AddKibana();
         if (config.KibanaCertificate != "") KibanaBalancer = AddKibanaBalancer();
         if (config.InterfaceEndpoints) Endpoints = AddEndpoints();
-        if (config.ReindexFrom.Length > 0) LetSlotsReach(IPEndPoint.Parse(config.ReindexFrom));
+        if (config.ReindexFrom.Length > 0) AllowReindexSource(IPEndPoint.Parse(config.ReindexFrom));
 
         RegisterOutputs();
     }
@@ -54,29 +54,29 @@ public sealed class Firewall : Part
 
     private SecurityGroup AddBalancer()
     {
-        var balancer = Group("balancer", "Load balancer of Elasticsearch");
-        Between("balancer-slots", balancer, Slots, HttpPort, "Elasticsearch HTTP from the load balancer");
-        Between("balancer-readiness", balancer, Slots, ReadinessPort, "Health checks of the load balancer");
-        Between("clients-balancer", Clients, balancer, HttpPort, "Elasticsearch HTTP from its clients");
+        var balancer = AddGroup("balancer", "Load balancer of Elasticsearch");
+        AllowBetween("balancer-slots", balancer, Slots, HttpPort, "Elasticsearch HTTP from the load balancer");
+        AllowBetween("balancer-readiness", balancer, Slots, ReadinessPort, "Health checks of the load balancer");
+        AllowBetween("clients-balancer", Clients, balancer, HttpPort, "Elasticsearch HTTP from its clients");
         foreach (var cidr in Config.ClientCidrs)
-            From(cidr, $"clients-{InAName(cidr)}", balancer, HttpPort, "Clients in another VPC");
+            AllowFrom(cidr, $"clients-{CidrSlug(cidr)}", balancer, HttpPort, "Clients in another VPC");
 
         return balancer;
     }
 
     private SecurityGroup AddBastion()
     {
-        var bastion = Group("bastion", "Bastion reached by Session Manager");
-        Between("bastion-slots", bastion, Slots, HttpPort, "Elasticsearch HTTP from the bastion");
-        Between("slots-http", Slots, Slots, HttpPort, "Elasticsearch HTTP from a slot that stands in for the bastion");
+        var bastion = AddGroup("bastion", "Bastion reached by Session Manager");
+        AllowBetween("bastion-slots", bastion, Slots, HttpPort, "Elasticsearch HTTP from the bastion");
+        AllowBetween("slots-http", Slots, Slots, HttpPort, "Elasticsearch HTTP from a slot that stands in for the bastion");
 
         // A roll's test writes also go through the load balancer, like those of real clients.
         if (Balancer is not null)
-            Between("bastion-balancer", bastion, Balancer, HttpPort, "Elasticsearch HTTP from the bastion");
+            AllowBetween("bastion-balancer", bastion, Balancer, HttpPort, "Elasticsearch HTTP from the bastion");
 
-        Out("bastion-https", bastion, "Session Manager through NAT or endpoints");
+        AllowEgress("bastion-https", bastion, "Session Manager through NAT or endpoints");
         if (Config.BastionSshCidr.Length > 0)
-            From(Config.BastionSshCidr, "bastion-ssh", bastion, SshPort, "SSH from the configured block");
+            AllowFrom(Config.BastionSshCidr, "bastion-ssh", bastion, SshPort, "SSH from the configured block");
 
         return bastion;
     }
@@ -84,14 +84,14 @@ public sealed class Firewall : Part
     private SecurityGroup AddKibana()
     {
         const int port = KibanaComponent.Port;
-        var kibana = Group("kibana", "Kibana");
-        Out("kibana-https", kibana, "AWS services and the image registry through NAT or endpoints");
-        Between("kibana-elasticsearch", kibana, Balancer ?? Slots, HttpPort, "Elasticsearch HTTP from Kibana");
-        Between("clients-kibana", Clients, kibana, port, "Kibana from the clients of the cluster");
+        var kibana = AddGroup("kibana", "Kibana");
+        AllowEgress("kibana-https", kibana, "AWS services and the image registry through NAT or endpoints");
+        AllowBetween("kibana-elasticsearch", kibana, Balancer ?? Slots, HttpPort, "Elasticsearch HTTP from Kibana");
+        AllowBetween("clients-kibana", Clients, kibana, port, "Kibana from the clients of the cluster");
         if (Bastion is null) return kibana;
 
-        Between("bastion-kibana", Bastion, kibana, port, "Kibana from the bastion");
-        Between("slots-kibana", Slots, kibana, port, "Kibana from a slot that stands in for the bastion");
+        AllowBetween("bastion-kibana", Bastion, kibana, port, "Kibana from the bastion");
+        AllowBetween("slots-kibana", Slots, kibana, port, "Kibana from a slot that stands in for the bastion");
         return kibana;
     }
 
@@ -99,39 +99,39 @@ public sealed class Firewall : Part
     {
         // Do not name this security group "kibana-balancer". Two clusters named "shop" and "shop-kibana" would then both have a security
         // group named "shop-kibana-balancer".
-        var balancer = Group("kibana-address", "Load balancer of Kibana");
-        Between("address-kibana", balancer, Kibana!, KibanaComponent.Port, "Kibana from its load balancer");
-        Between("clients-address", Clients, balancer, HttpsPort, "Kibana HTTPS from the clients of the cluster");
+        var balancer = AddGroup("kibana-address", "Load balancer of Kibana");
+        AllowBetween("address-kibana", balancer, Kibana!, KibanaComponent.Port, "Kibana from its load balancer");
+        AllowBetween("clients-address", Clients, balancer, HttpsPort, "Kibana HTTPS from the clients of the cluster");
         foreach (var cidr in Config.KibanaCidrs)
-            From(cidr, $"kibana-{InAName(cidr)}", balancer, HttpsPort, "People who use Kibana");
+            AllowFrom(cidr, $"kibana-{CidrSlug(cidr)}", balancer, HttpsPort, "People who use Kibana");
 
         return balancer;
     }
 
     private SecurityGroup AddEndpoints()
     {
-        var endpoints = Group("endpoints", "Interface endpoints of AWS services");
-        Between("slots-endpoints", Slots, endpoints, HttpsPort, "AWS services from the slots");
+        var endpoints = AddGroup("endpoints", "Interface endpoints of AWS services");
+        AllowBetween("slots-endpoints", Slots, endpoints, HttpsPort, "AWS services from the slots");
         if (Bastion is not null)
-            Between("bastion-endpoints", Bastion, endpoints, HttpsPort, "AWS services from the bastion");
+            AllowBetween("bastion-endpoints", Bastion, endpoints, HttpsPort, "AWS services from the bastion");
 
         // The endpoints' private DNS names apply to the entire VPC, so every workload in the VPC needs access.
-        var blocks = network.Given?.Blocks ?? [Config.VpcCidr];
+        var blocks = network.Given?.CidrBlocks ?? [Config.VpcCidr];
         foreach (var block in blocks)
         {
-            var name = $"endpoints-{InAName(block)}";
-            From(block, name, endpoints, HttpsPort, "AWS services from every workload of the VPC");
+            var name = $"endpoints-{CidrSlug(block)}";
+            AllowFrom(block, name, endpoints, HttpsPort, "AWS services from every workload of the VPC");
         }
 
         return endpoints;
     }
 
-    private void LetSlotsReach(IPEndPoint source) =>
-        Out("slots-reindex", Slots, "The source of a reindex from remote", $"{source.Address}/32", source.Port);
+    private void AllowReindexSource(IPEndPoint source) =>
+        AllowEgress("slots-reindex", Slots, "The source of a reindex from remote", $"{source.Address}/32", source.Port);
 
-    private static string InAName(string cidr) => cidr.Replace('.', '-').Replace('/', '-');
+    private static string CidrSlug(string cidr) => cidr.Replace('.', '-').Replace('/', '-');
 
-    private SecurityGroup Group(string name, string description) => new($"sg-{name}", new()
+    private SecurityGroup AddGroup(string name, string description) => new($"sg-{name}", new()
     {
         // AWS does not allow a security group's name to begin with "sg-".
         Name = $"{Config.ClusterName}-{name}",
@@ -140,7 +140,7 @@ public sealed class Firewall : Part
         Tags = Tags($"sg-{name}"),
     }, Child);
 
-    private void Between(string name, SecurityGroup from, SecurityGroup to, int port, string description)
+    private void AllowBetween(string name, SecurityGroup from, SecurityGroup to, int port, string description)
     {
         _ = new SecurityGroupIngressRule($"{name}-in", new()
         {
@@ -164,7 +164,7 @@ public sealed class Firewall : Part
         }, Child);
     }
 
-    private void From(string cidr, string name, SecurityGroup to, int port, string description) =>
+    private void AllowFrom(string cidr, string name, SecurityGroup to, int port, string description) =>
         _ = new SecurityGroupIngressRule(name, new()
         {
             SecurityGroupId = to.Id,
@@ -176,7 +176,7 @@ public sealed class Firewall : Part
             Tags = Tags(name),
         }, Child);
 
-    private void Out(
+    private void AllowEgress(
         string name, SecurityGroup from, string description, string cidr = "0.0.0.0/0", int port = HttpsPort) =>
         _ = new SecurityGroupEgressRule(name, new()
         {

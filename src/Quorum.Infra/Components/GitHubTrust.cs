@@ -53,7 +53,7 @@ public sealed class GitHubTrust : Part
 
     public Role NightlyRole { get; }
 
-    internal void LetDeployKibana(Role role, Network network)
+    internal void GrantKibanaDeploy(Role role, Network network)
     {
         var subnetIds = network.PrivateSubnets.Select(subnet => subnet.Id);
         var roleThenSubnets = Output.All(subnetIds.Prepend(role.Arn));
@@ -131,11 +131,11 @@ public sealed class GitHubTrust : Part
         var assume = Policy.Allow(null, "sts:AssumeRoleWithWebIdentity", [],
             ("StringEquals", $"{Issuer}:aud", ["sts.amazonaws.com"]),
             ("StringEquals", $"{Issuer}:repository_id", [repositoryId]),
-            ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(InBothForms)]));
+            ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(WithAndWithoutIds)]));
         return Policy.Document(assume with { Principal = ("Federated", providerArn) });
     }
 
-    private string[] InBothForms(string subject) =>
+    private string[] WithAndWithoutIds(string subject) =>
         [$"repo:{Config.GitHubRepository}:{subject}", $"repo:{WithoutIds(Config.GitHubRepository)}:{subject}"];
 
     /// <summary>Turns <c>owner@1/name@2</c> into <c>owner/name</c>.</summary>

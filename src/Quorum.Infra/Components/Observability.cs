@@ -21,56 +21,56 @@ public sealed class Observability : Part
     /// <summary>The metrics for the usage of a slot's data volume. The disk forecast reads them.</summary>
     internal const string DiskUsedBytes = "DiskUsedBytes", DiskUsedPercent = "DiskUsedPercent";
 
-    private const int Minute = 60, Report = 300, Quarter = 900, Hour = 3600;
-    private const int SlotDownMinutes = 5, CreditReports = 3;
-    private const int BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
-    private const int KibanaDownReports = 2;
+    private const int Minute = 60, ReportPeriod = 300, QuarterHour = 900, Hour = 3600;
+    private const int SlotDownMinutes = 5, CreditPeriods = 3;
+    private const int HighCpuPeriods = 3, HighCpuPercent = 80, HighMasterCpuPercent = 50;
+    private const int KibanaDownPeriods = 2;
     private const string Test = "test", SnapshotAgeMinutes = "SnapshotAgeMinutes";
 
     /// <summary>
     /// The alarm threshold for surplus CPU credits per vCPU, equal to half an hour at full load. The threshold is not zero, because a new
     /// instance has no credits and borrows a few while it starts.
     /// </summary>
-    private const int BorrowedCreditsPerCpu = 30;
+    private const int SurplusCreditsPerCpu = 30;
 
     /// <summary>
     /// The TreatMissingData value that keeps missing data from firing an alarm. Used for metrics that instances with an older startup
     /// script do not publish, and for metrics that AWS publishes late.
     /// </summary>
-    private const string Unknown = "missing";
+    private const string TreatAsMissing = "missing";
 
     private static readonly WatchedMetric[] SlotMetrics =
     [
-        new("disk", DiskUsedPercent, Limit: 80, Report, Periods: 3),
-        new("volume", "VolumeFaults", Limit: 0, Report, Periods: 3, Silence: Unknown),
-        new("root-disk", "RootDiskUsedPercent", Limit: 80, Report, Periods: 3, Silence: Unknown),
-        new("heap", "HeapUsedPercent", Limit: 85, Report, Periods: 3),
-        new("old-generation", "OldGenerationPercent", Limit: 80, Report, Periods: 3, Silence: Unknown),
-        new("queues", "QueuedRequests", Limit: 100, Report, Periods: 3, Silence: Unknown),
-        new("rejected", "RejectedRequests", Limit: 0, Report, Periods: 3),
-        new("restarts", "TaskStarts", Limit: 2, Quarter, Periods: 1, "Sum"),
+        new("disk", DiskUsedPercent, Limit: 80, ReportPeriod, Periods: 3),
+        new("volume", "VolumeFaults", Limit: 0, ReportPeriod, Periods: 3, MissingData: TreatAsMissing),
+        new("root-disk", "RootDiskUsedPercent", Limit: 80, ReportPeriod, Periods: 3, MissingData: TreatAsMissing),
+        new("heap", "HeapUsedPercent", Limit: 85, ReportPeriod, Periods: 3),
+        new("old-generation", "OldGenerationPercent", Limit: 80, ReportPeriod, Periods: 3, MissingData: TreatAsMissing),
+        new("queues", "QueuedRequests", Limit: 100, ReportPeriod, Periods: 3, MissingData: TreatAsMissing),
+        new("rejected", "RejectedRequests", Limit: 0, ReportPeriod, Periods: 3),
+        new("restarts", "TaskStarts", Limit: 2, QuarterHour, Periods: 1, "Sum"),
         // This metric is the number of days until the certificate expires, so the alarm fires below the limit.
         new("certificate", "CertificateDays", Limit: 30, Hour, Periods: 1, "Minimum"),
     ];
 
     private static readonly WatchedMetric[] ClusterMetrics =
     [
-        new("red", "ClusterStatus", Limit: 1, Report, Periods: 2),
-        new("unassigned", "UnassignedShards", Limit: 0, Report, Periods: 12),
+        new("red", "ClusterStatus", Limit: 1, ReportPeriod, Periods: 2),
+        new("unassigned", "UnassignedShards", Limit: 0, ReportPeriod, Periods: 12),
         new("masters", "MasterChanges", Limit: 3, Hour, Periods: 1, "Sum"),
         new("snapshot-age", "SnapshotAgeHours", Limit: 26, Hour, Periods: 3, "Minimum"),
-        new("writes-blocked", "WriteBlocks", Limit: 0, Report, Periods: 1, Silence: Unknown),
-        new("shards", "ShardsPerNode", Limit: 900, Report, Periods: 3, Silence: Unknown),
+        new("writes-blocked", "WriteBlocks", Limit: 0, ReportPeriod, Periods: 1, MissingData: TreatAsMissing),
+        new("shards", "ShardsPerNode", Limit: 900, ReportPeriod, Periods: 3, MissingData: TreatAsMissing),
     ];
 
-    private readonly AlarmTopic? mails;
+    private readonly AlarmTopic? emailTopic;
 
     public Observability(InfraConfig config, Encryption encryption, Resource parent)
         : base("Observability", "observability", config, parent)
     {
         Logs = AddLogGroup(encryption);
         AddDashboard();
-        if (config.AlarmEmails.Count > 0) mails = new(config, this);
+        if (config.AlarmEmails.Count > 0) emailTopic = new(config, this);
         if (AlarmTopic.NotifiedTopics(config).Any()) AddTestAlarm();
         foreach (var watched in ClusterMetrics.Concat(SnapshotMetrics())) Alarm(watched, slot: null);
         if (config.Kibana) WatchKibana();
@@ -96,7 +96,7 @@ public sealed class Observability : Part
     {
         WatchInstance(slot);
         foreach (var watched in SlotMetrics) Alarm(WithCertificateLimit(watched), slot.Spec.Name);
-        WatchProcessor(slot);
+        WatchCpu(slot);
         WatchCredits(slot);
     }
 
@@ -107,11 +107,11 @@ public sealed class Observability : Part
     private IEnumerable<WatchedMetric> SnapshotMetrics()
     {
         var plan = Config.Snapshots;
-        if (!plan.Primary.IsNightly) yield return Age("snapshot-late", SnapshotAgeMinutes, plan.Primary);
-        if (plan.Bucket is not null) yield return Age("backup-late", "BackupAgeMinutes", plan.Backup);
+        if (!plan.Primary.IsNightly) yield return AgeMetric("snapshot-late", SnapshotAgeMinutes, plan.Primary);
+        if (plan.Bucket is not null) yield return AgeMetric("backup-late", "BackupAgeMinutes", plan.Backup);
 
-        static WatchedMetric Age(string name, string metric, SnapshotSchedule schedule) =>
-            new(name, metric, schedule.AllowedAge.TotalMinutes, Report, Periods: 3, "Minimum", Unknown);
+        static WatchedMetric AgeMetric(string name, string metric, SnapshotSchedule schedule) =>
+            new(name, metric, schedule.AllowedAge.TotalMinutes, ReportPeriod, Periods: 3, "Minimum", TreatAsMissing);
     }
 
     private LogGroup AddLogGroup(Encryption encryption)
@@ -166,19 +166,19 @@ public sealed class Observability : Part
         TreatMissingData = "breaching",
     });
 
-    private void WatchProcessor(Slot slot)
+    private void WatchCpu(Slot slot)
     {
         var isDedicatedMaster = slot.Spec is { MasterEligible: true, HoldsData: false };
-        Alarm("processor", slot.Spec.Name, BusyQuarters, new()
+        Alarm("processor", slot.Spec.Name, HighCpuPeriods, new()
         {
             Namespace = "AWS/EC2",
             MetricName = "CPUUtilization",
             Dimensions = GroupDimension(slot),
             Statistic = "Average",
-            Period = Quarter,
+            Period = QuarterHour,
             ComparisonOperator = "GreaterThanThreshold",
-            Threshold = isDedicatedMaster ? BusyMasterPercent : BusyPercent,
-            TreatMissingData = Unknown,
+            Threshold = isDedicatedMaster ? HighMasterCpuPercent : HighCpuPercent,
+            TreatMissingData = TreatAsMissing,
         });
     }
 
@@ -187,16 +187,16 @@ public sealed class Observability : Part
         var shape = InstanceTypes.Find(slot.Spec.InstanceType);
         if (shape is not { Burstable: true }) return;
 
-        Alarm("credits", slot.Spec.Name, CreditReports, new()
+        Alarm("credits", slot.Spec.Name, CreditPeriods, new()
         {
             Namespace = "AWS/EC2",
             MetricName = "CPUSurplusCreditBalance",
             Dimensions = GroupDimension(slot),
             Statistic = "Minimum",
-            Period = Report,
+            Period = ReportPeriod,
             ComparisonOperator = "GreaterThanThreshold",
-            Threshold = BorrowedCreditsPerCpu * shape.VirtualCpus,
-            TreatMissingData = Unknown,
+            Threshold = SurplusCreditsPerCpu * shape.VirtualCpus,
+            TreatMissingData = TreatAsMissing,
         });
     }
 
@@ -205,7 +205,7 @@ public sealed class Observability : Part
 
     // ECS publishes a service's CPU metric only while a task runs, so missing data means that Kibana is down. This works without Container
     // Insights.
-    private void WatchKibana() => Alarm(KibanaComponent.Name, null, KibanaDownReports, new()
+    private void WatchKibana() => Alarm(KibanaComponent.Name, null, KibanaDownPeriods, new()
     {
         Namespace = "AWS/ECS",
         MetricName = "CPUUtilization",
@@ -215,7 +215,7 @@ public sealed class Observability : Part
             ["ServiceName"] = KibanaComponent.Name,
         },
         Statistic = "SampleCount",
-        Period = Report,
+        Period = ReportPeriod,
         ComparisonOperator = "LessThanThreshold",
         Threshold = 1,
         TreatMissingData = "breaching",
@@ -239,9 +239,9 @@ public sealed class Observability : Part
             MetricName = watched.Metric,
             Dimensions = dimensions,
             Statistic = watched.Statistic,
-            Period = watched.Seconds,
+            Period = watched.PeriodSeconds,
             Threshold = watched.Limit,
-            TreatMissingData = watched.Silence,
+            TreatMissingData = watched.MissingData,
             ComparisonOperator = watched.Metric == "CertificateDays" ? "LessThanThreshold" : "GreaterThanThreshold",
         });
     }
@@ -262,20 +262,20 @@ public sealed class Observability : Part
         }
 
         args.Tags = Tags(name);
-        var options = mails is null ? Child : After(mails.Topic);
+        var options = emailTopic is null ? Child : After(emailTopic.Topic);
         _ = new MetricAlarm($"alarm-{name.Replace('/', '-')}", args, options);
     }
 
     /// <summary>A metric that the slots report, and the condition on which its alarm fires.</summary>
-    /// <param name="Seconds">The length of one period.</param>
+    /// <param name="PeriodSeconds">The length of one period.</param>
     /// <param name="Periods">How many periods in a row must be over the limit.</param>
-    /// <param name="Silence">How CloudWatch treats missing data.</param>
+    /// <param name="MissingData">How CloudWatch treats missing data.</param>
     private sealed record WatchedMetric(
         string Name,
         string Metric,
         double Limit,
-        int Seconds,
+        int PeriodSeconds,
         int Periods,
         string Statistic = "Maximum",
-        string Silence = "breaching");
+        string MissingData = "breaching");
 }

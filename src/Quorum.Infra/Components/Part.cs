@@ -98,9 +98,9 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     /// Tags the instance, root volume and network interface at launch, because an account policy may require the tags in the launch
     /// request.
     /// </summary>
-    private protected void TagAtLaunch(LaunchTemplateArgs machine, string name, Dictionary<string, string> ofTheInstance)
+    private protected void TagAtLaunch(LaunchTemplateArgs machine, string name, Dictionary<string, string> instanceTags)
     {
-        Add("instance", ofTheInstance);
+        Add("instance", instanceTags);
 
         // The root volume must not have a slot's tag, because the data volume is found by that tag.
         Add("volume", Tags($"{name}-root"));

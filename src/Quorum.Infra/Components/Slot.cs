@@ -69,8 +69,8 @@ public sealed class Slot : Part
         // Keep the launch template's current AMI, unless the user has pinned an AMI or the slot changes its CPU architecture. Otherwise,
         // each new AMI from AWS would change the template and make the running instance outdated.
         var options = Child;
-        var keepsItsImage = !Config.PinsAmiOf(Spec.InstanceType) && !Spec.HasNewProcessor;
-        if (keepsItsImage) options.IgnoreChanges.Add("imageId");
+        var ignoresAmiChanges = !Config.PinsAmiOf(Spec.InstanceType) && !Spec.ChangesArchitecture;
+        if (ignoresAmiChanges) options.IgnoreChanges.Add("imageId");
 
         return new($"{Spec.Name}-template", machine, options);
     }
@@ -94,7 +94,7 @@ public sealed class Slot : Part
 
         args.EnabledMetrics = Metric.GroupInServiceInstances;
         args.TargetGroupArns = TargetGroups(context.Discovery);
-        _ = new Group($"{Spec.Name}-group", args, After([Volume, .. context.BeforeTheFirstBoot]));
+        _ = new Group($"{Spec.Name}-group", args, After([Volume, .. context.BootDependencies]));
     }
 
     /// <summary>
@@ -102,9 +102,9 @@ public sealed class Slot : Part
     /// </summary>
     private InputList<string> TargetGroups(Discovery discovery)
     {
-        var ofTheTeam = Config.Kept.TeamTargets?.GetValueOrDefault(Spec.Name) ?? [];
-        var arns = ofTheTeam.Select(arn => Output.Create(arn));
-        if (Spec.Balanced && discovery.Targets is { } ours) arns = arns.Prepend(ours.Arn);
+        var teamTargetArns = Config.Kept.TeamTargets?.GetValueOrDefault(Spec.Name) ?? [];
+        var arns = teamTargetArns.Select(arn => Output.Create(arn));
+        if (Spec.Balanced && discovery.Targets is { } clusterTargets) arns = arns.Prepend(clusterTargets.Arn);
         return arns.ToArray();
     }
 
@@ -144,5 +144,5 @@ public sealed record SlotContext(
     /// The routes, security group rules and IAM policies that must exist before an instance boots. If an AWS agent on the instance cannot
     /// connect at boot, it waits up to 30 minutes before it retries.
     /// </summary>
-    internal Resource[] BeforeTheFirstBoot { get; init; } = [];
+    internal Resource[] BootDependencies { get; init; } = [];
 }

@@ -18,23 +18,23 @@ internal sealed class StatePermissions(InfraConfig config, string stack)
     [
         .. When(bucket is not null,
             Allow("FindsTheState", "s3:ListBucket", [$"arn:aws:s3:::{bucket?.Name.Split('/')[0]}"]),
-            Allow("ReadsTheStateOfThisStack", "s3:GetObject", [$"{Objects}/meta.yaml", .. OfThisStack])),
-        .. UseKey("DecryptsTheState", "kms:Decrypt"),
+            Allow("ReadsTheStateOfThisStack", "s3:GetObject", [$"{StateFolderArn}/meta.yaml", .. StackObjectArns])),
+        .. KeyStatements("DecryptsTheState", "kms:Decrypt"),
     ];
 
     public IEnumerable<Statement> Write =>
     [
-        .. When(bucket is not null, Allow("WritesTheStateOfThisStack", "s3:DeleteObject PutObject", OfThisStack)),
-        .. UseKey("EncryptsTheState", "kms:Encrypt"),
+        .. When(bucket is not null, Allow("WritesTheStateOfThisStack", "s3:DeleteObject PutObject", StackObjectArns)),
+        .. KeyStatements("EncryptsTheState", "kms:Encrypt"),
     ];
 
     // Pulumi keeps a stack's checkpoint, history, backups and locks in separate folders: .pulumi/KIND/PROJECT/STACK…
-    private string Objects => $"arn:aws:s3:::{bucket?.Name}/.pulumi";
+    private string StateFolderArn => $"arn:aws:s3:::{bucket?.Name}/.pulumi";
 
-    private string[] OfThisStack =>
-        [$"{Objects}/*/{InfraProgram.Project}/{stack}.*", $"{Objects}/*/{InfraProgram.Project}/{stack}/*"];
+    private string[] StackObjectArns =>
+        [$"{StateFolderArn}/*/{InfraProgram.Project}/{stack}.*", $"{StateFolderArn}/*/{InfraProgram.Project}/{stack}/*"];
 
-    private IEnumerable<Statement> UseKey(string because, string action)
+    private IEnumerable<Statement> KeyStatements(string sid, string action)
     {
         if (key is null) return [];
 
@@ -44,7 +44,7 @@ internal sealed class StatePermissions(InfraConfig config, string stack)
         if (aliasStart < 0)
         {
             var keyArn = name.StartsWith("arn:", StringComparison.Ordinal) ? name : $"{accountPrefix}key/{name}";
-            return [Allow(because, action, [keyArn])];
+            return [Allow(sid, action, [keyArn])];
         }
 
         // An IAM policy cannot use an alias as the key's resource, so the alias is matched in a condition.
@@ -52,7 +52,7 @@ internal sealed class StatePermissions(InfraConfig config, string stack)
         var alias = name[aliasStart..];
         return
         [
-            Allow(because, action, [$"{arnPrefix}key/*"], ("ForAnyValue:StringEquals", "kms:ResourceAliases", [alias])),
+            Allow(sid, action, [$"{arnPrefix}key/*"], ("ForAnyValue:StringEquals", "kms:ResourceAliases", [alias])),
         ];
     }
 

@@ -36,13 +36,13 @@ public sealed partial record InfraConfig
     [Option(
         "instance type of the dedicated masters; needs the same processor architecture as the data slots",
         Example = "m6i.xlarge",
-        Needs = "dedicatedMasters")]
+        RequiresKey = "dedicatedMasters")]
     public string MasterInstanceType { get; init; } = "m6i.large";
 
     [Option(
         "[instance types to try in order](../runbooks/zone-lost.md) when a zone has no capacity for a slot's usual type",
         Example = "m6a.large,m5.large",
-        Quiet = true)]
+        OmitIfDefault = true)]
     internal IReadOnlyList<string> FallbackInstanceTypes { get; init; } = [];
 
     [Option("size of each gp3 data volume in GiB, 10 to 65536")]
@@ -57,7 +57,7 @@ public sealed partial record InfraConfig
     [Range(MinThroughput, MaxThroughput)]
     public int VolumeThroughput { get; init; } = 125;
 
-    [Option("size of a dedicated master's volume in GiB", Needs = "dedicatedMasters")]
+    [Option("size of a dedicated master's volume in GiB", RequiresKey = "dedicatedMasters")]
     [Range(MinVolumeGiB, MaxVolumeGiB)]
     public int MasterVolumeSize { get; init; } = 20;
 
@@ -82,7 +82,7 @@ public sealed partial record InfraConfig
             + "Quorum lists either resource here when such a change must be applied",
         Example = "dns-zone",
         IsSetByPipeline = true,
-        Quiet = true)]
+        OmitIfDefault = true)]
     internal IReadOnlyList<string> Moving { get; init; } = [];
 
     [Option("private CIDR block of the VPC, /16 to /20")]
@@ -98,7 +98,7 @@ public sealed partial record InfraConfig
     [Matches($"^vpc-{AwsIdPattern}", "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing")]
     public string VpcId { get; init; } = "";
 
-    [Option("IDs of your VPC's private subnets, in the order of `zoneLetters`", Needs = "vpcId")]
+    [Option("IDs of your VPC's private subnets, in the order of `zoneLetters`", RequiresKey = "vpcId")]
     public IReadOnlyList<string> SubnetIds { get; init; } = [];
 
     [Option("creates VPC interface endpoints, so that slots [need no NAT](infrastructure.md#your-own-network) for most AWS services")]
@@ -115,15 +115,15 @@ public sealed partial record InfraConfig
     [Option(
         "private CIDR blocks of [clients in other VPCs](infrastructure.md#clients-in-other-vpcs) that may connect to the load balancer",
         Example = "10.7.0.0/16",
-        Needs = "loadBalancer")]
+        RequiresKey = "loadBalancer")]
     public IReadOnlyList<string> ClientCidrs { get; init; } = [];
 
     [Option(
         "ARNs of the accounts, roles or users that may connect through PrivateLink",
         Example = "arn:aws:iam::222222222222:root",
-        Needs = "loadBalancer",
-        SeparatingPlus = @"\+(?=arn:)")]
-    [Matches(Principal, "ARNs of accounts, roles or users, e.g. arn:aws:iam::123456789012:root; or nothing")]
+        RequiresKey = "loadBalancer",
+        SeparatorPattern = @"\+(?=arn:)")]
+    [Matches(PrincipalPattern, "ARNs of accounts, roles or users, e.g. arn:aws:iam::123456789012:root; or nothing")]
     public IReadOnlyList<string> EndpointPrincipals { get; init; } = [];
 
     [Option("creates the bastion, through which you and the pipeline reach the cluster")]
@@ -146,7 +146,7 @@ public sealed partial record InfraConfig
         "`IPv4:port` of a remote cluster to [reindex from](../guides/from-opensearch.md); "
         + "allows outbound connections from the nodes to that address",
         Example = "10.7.0.15:9200",
-        Quiet = true)]
+        OmitIfDefault = true)]
     public string ReindexFrom { get; init; } = "";
 
     [Option("days to keep logs; must be a retention period that CloudWatch Logs supports")]
@@ -167,7 +167,7 @@ public sealed partial record InfraConfig
     [Matches($@"^off\z|{PolicyArnPattern}", "\"own\" (Quorum creates the boundary), \"off\" (no boundary), or the ARN of an IAM policy")]
     public string PermissionsBoundary { get; init; } = "own";
 
-    [Option("IAM path of every role, policy and instance profile", Example = "/teams/search/", Quiet = true)]
+    [Option("IAM path of every role, policy and instance profile", Example = "/teams/search/", OmitIfDefault = true)]
     [Matches(
         @"^(?!.{65})(?!/aws-(service-role|reserved)/)/([A-Za-z0-9_+=,.@-]+/)+\z",
         "a path of up to 64 characters that begins and ends with /, and is not reserved by AWS, e.g. /teams/search/")]
@@ -177,7 +177,7 @@ public sealed partial record InfraConfig
         "[tags for every resource that Quorum creates](../tasks/tags.md)",
         Example = """{"Cost Center":"4711","Owner":"team=search"}""",
         IsJson = true,
-        Quiet = true)]
+        OmitIfDefault = true)]
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     [Option(
@@ -185,7 +185,7 @@ public sealed partial record InfraConfig
         + "a final `*` matches any suffix",
         Example = """["Patch Group","backup:*"]""",
         IsJson = true,
-        Quiet = true)]
+        OmitIfDefault = true)]
     [Matches(@"(?s)^.{1,128}\z", "each entry to be a tag key that is not empty and has at most 128 characters")]
     internal IReadOnlyList<string> IgnoreTags { get; init; } = [];
 
@@ -193,36 +193,42 @@ public sealed partial record InfraConfig
         "bash commands to run on [each new instance](../getting-started/company-account.md#your-own-ami)",
         Example = """["systemctl enable --now company-agent"]""",
         IsJson = true,
-        Quiet = true)]
+        OmitIfDefault = true)]
     internal IReadOnlyList<string> BootCommands { get; init; } = [];
 
-    [Option("time between [snapshots](../snapshots.md): `nightly`, or an interval from `15m` to `12h`", Example = "30m", Quiet = true)]
+    [Option(
+        "time between [snapshots](../snapshots.md): `nightly`, or an interval from `15m` to `12h`",
+        Example = "30m",
+        OmitIfDefault = true)]
     [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.IntervalsHint)]
     public string SnapshotInterval { get; init; } = SnapshotSchedule.Nightly;
 
-    [Option("days to keep snapshots", Quiet = true)]
+    [Option("days to keep snapshots", OmitIfDefault = true)]
     [Range(2, 3650)]
     public int SnapshotDays { get; init; } = 14;
 
-    [Option("`BUCKET@REGION` of [a second snapshot repository](../guides/backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
+    [Option(
+        "`BUCKET@REGION` of [a second snapshot repository](../guides/backups.md)",
+        Example = "acme-backups@eu-west-3",
+        OmitIfDefault = true)]
     [Matches(Config.BackupBucket.Pattern, "a bucket's name and its region, e.g. acme-backups@eu-west-3")]
     public string BackupBucket { get; init; } = "";
 
     [Option(
         "ARN of the KMS key that encrypts the backup bucket",
         Example = "arn:aws:kms:eu-west-3:222222222222:key/backups",
-        Needs = "backupBucket",
-        Quiet = true)]
+        RequiresKey = "backupBucket",
+        OmitIfDefault = true)]
     [Matches(KeyArn, "the ARN of a key, not of an alias")]
     public string BackupKey { get; init; } = "";
 
     [Option(
         "time between snapshots to the backup bucket; they are taken separately, not copied from the primary repository",
-        Example = "6h", Needs = "backupBucket", Quiet = true)]
+        Example = "6h", RequiresKey = "backupBucket", OmitIfDefault = true)]
     [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.IntervalsHint)]
     public string BackupInterval { get; init; } = "30m";
 
-    [Option("days to keep snapshots in the backup bucket", Needs = "backupBucket", Quiet = true)]
+    [Option("days to keep snapshots in the backup bucket", RequiresKey = "backupBucket", OmitIfDefault = true)]
     [Range(2, 3650)]
     public int BackupDays { get; init; } = 30;
 
@@ -239,55 +245,70 @@ public sealed partial record InfraConfig
     [Option(
         "ARNs of the KMS keys that encrypt the `restoreFrom` buckets",
         Example = "arn:aws:kms:eu-central-1:123456789012:key/backups",
-        Needs = "restoreFrom")]
+        RequiresKey = "restoreFrom")]
     public IReadOnlyList<string> RestoreKeys { get; init; } = [];
 
     [Option("ARN of your own SNS topic for alarm notifications", Example = "arn:aws:sns:eu-central-1:123456789012:pager")]
-    [Matches(TopicArn, "the ARN of an SNS topic, or nothing")]
+    [Matches(TopicArnPattern, "the ARN of an SNS topic, or nothing")]
     public string AlarmTopicArn { get; init; } = "";
 
     [Option(
         "email addresses that [receive the alarms](../alarms.md)",
         Example = "ops@example.org",
-        SeparatingPlus = @"(?<=@[^,+]*)\+",
-        Quiet = true)]
+        SeparatorPattern = @"(?<=@[^,+]*)\+",
+        OmitIfDefault = true)]
     [Matches(EmailPattern, "an email address, e.g. ops@example.org")]
     public IReadOnlyList<string> AlarmEmails { get; init; } = [];
 
     [Option("the image's ECR repository")]
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
 
-    [Option("creates the resources that [Kibana](../guides/kibana.md) needs", Quiet = true)]
+    [Option("creates the resources that [Kibana](../guides/kibana.md) needs", OmitIfDefault = true)]
     public bool Kibana { get; init; }
 
-    [Option("memory of [Kibana's task](../tasks/slow-dashboards.md) in GiB, 2 to 16", Example = "4", Needs = "kibana", Quiet = true)]
+    [Option(
+        "memory of [Kibana's task](../tasks/slow-dashboards.md) in GiB, 2 to 16",
+        Example = "4",
+        RequiresKey = "kibana",
+        OmitIfDefault = true)]
     [Range(KibanaSize.MinGiB, KibanaSize.MaxGiB)]
     internal int KibanaMemory { get; init; } = KibanaSize.MinGiB;
 
-    [Option("host name in [Kibana's address](../tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
+    [Option(
+        "host name in [Kibana's address](../tasks/kibana-address.md)",
+        Example = "kibana.example.com",
+        RequiresKey = "kibana",
+        OmitIfDefault = true)]
     [Matches(HostNamePattern, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]
     internal string KibanaHost { get; init; } = "";
 
     [Option(
         "ARN of the ACM certificate for `kibanaHost`; setting it gives Kibana a load balancer",
         Example = "arn:aws:acm:eu-central-1:123456789012:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f",
-        Needs = "kibanaHost",
-        Quiet = true)]
+        RequiresKey = "kibanaHost",
+        OmitIfDefault = true)]
     internal string KibanaCertificate { get; init; } = "";
 
     [Option(
-        "private CIDR blocks that may reach Kibana's load balancer", Example = "10.8.0.0/16", Needs = "kibanaCertificate", Quiet = true)]
+        "private CIDR blocks that may reach Kibana's load balancer",
+        Example = "10.8.0.0/16",
+        RequiresKey = "kibanaCertificate",
+        OmitIfDefault = true)]
     internal IReadOnlyList<string> KibanaCidrs { get; init; } = [];
 
-    [Option("idle timeout of Kibana's load balancer in seconds, 60 to 300", Example = "300", Needs = "kibanaCertificate", Quiet = true)]
+    [Option(
+        "idle timeout of Kibana's load balancer in seconds, 60 to 300",
+        Example = "300",
+        RequiresKey = "kibanaCertificate",
+        OmitIfDefault = true)]
     [Range(AlbIdleSeconds, 300)]
     internal int KibanaTimeout { get; init; } = AlbIdleSeconds;
 
     [Option(
         "ARN of your own target group to register Kibana with",
         Example = "arn:aws:elasticloadbalancing:eu-central-1:123456789012:targetgroup/tools/0123456789abcdef",
-        Needs = "kibana",
-        Quiet = true)]
+        RequiresKey = "kibana",
+        OmitIfDefault = true)]
     internal string KibanaTargetGroup { get; init; } = "";
 
     [Option(

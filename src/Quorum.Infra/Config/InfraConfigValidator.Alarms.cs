@@ -3,16 +3,16 @@ namespace Quorum.Infra.Config;
 // Validates who receives the alarms.
 internal static partial class InfraConfigValidator
 {
-    internal const string TopicArn = @"^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+\z";
+    internal const string TopicArnPattern = @"^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+\z";
 
     internal const string EmailPattern = @"^(?=.{1,254}\z)[A-Za-z0-9._%+'-]+@([A-Za-z0-9-]+\.)+[A-Za-z0-9-]{2,}\z";
 
     private static IEnumerable<Rule> AlarmTopic(InfraConfig config)
     {
         var topic = config.AlarmTopicArn;
-        var isArn = Is(topic, TopicArn);
+        var isArn = Matches(topic, TopicArnPattern);
         yield return new(
-            !isArn || PartOf(topic, ArnRegion) == config.Region,
+            !isArn || PartOf(topic, ArnRegionIndex) == config.Region,
             "alarmTopicArn", topic,
             $"a topic in {config.Region}, because the SNS topic must be in the same region as the cluster's alarms");
     }

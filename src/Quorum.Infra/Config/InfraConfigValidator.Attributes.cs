@@ -31,6 +31,6 @@ internal static partial class InfraConfigValidator
         if (key.Property.GetCustomAttribute<MatchesAttribute>() is not { } pattern) yield break;
 
         foreach (var item in value as IReadOnlyList<string> ?? [text])
-            yield return new(Is(item, pattern.Pattern), key.Name, item, pattern.Expectation);
+            yield return new(Matches(item, pattern.Pattern), key.Name, item, pattern.Expectation);
     }
 }

@@ -52,5 +52,5 @@ internal static partial class InfraConfigValidator
     }
 
     private static bool IsEmptyOrMatchesArn(string arn, string prefix, string suffixPattern) =>
-        arn == "" || (arn.StartsWith(prefix, StringComparison.Ordinal) && Is(arn[prefix.Length..], $@"^{suffixPattern}\z"));
+        arn == "" || (arn.StartsWith(prefix, StringComparison.Ordinal) && Matches(arn[prefix.Length..], $@"^{suffixPattern}\z"));
 }

@@ -13,7 +13,7 @@ internal static partial class InfraConfigValidator
     {
         var name = config.ClusterName;
         yield return new(
-            Is(name, @"^(?=.{2,24}\z)[a-z][a-z0-9]*(-[a-z0-9]+)*\z"),
+            Matches(name, @"^(?=.{2,24}\z)[a-z][a-z0-9]*(-[a-z0-9]+)*\z"),
             "clusterName", name,
             "2 to 24 lower-case letters, digits and single hyphens, beginning with a letter, e.g. quorum-staging");
         yield return new(
@@ -26,17 +26,17 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> RegionAndAccount(InfraConfig config)
     {
         yield return new(
-            Is(config.Region, @"^[a-z]{2}(-[a-z]+)+-[1-9]\z"),
+            Matches(config.Region, @"^[a-z]{2}(-[a-z]+)+-[1-9]\z"),
             "region", config.Region,
             "an AWS region, e.g. eu-central-1");
         yield return new(
-            !Is(config.Region, "^(cn|us-gov|us-iso[a-z]?|eu-iso[a-z]?)-"),
+            !Matches(config.Region, "^(cn|us-gov|us-iso[a-z]?|eu-iso[a-z]?)-"),
             "region", config.Region,
             "a region in the standard aws partition, e.g. eu-central-1: "
                 + "Quorum's policies use ARNs that begin with arn:aws:, which IAM refuses in China, GovCloud "
                 + "and the isolated regions");
         yield return new(
-            Is(config.AccountId, @"^[0-9]{12}\z"),
+            Matches(config.AccountId, @"^[0-9]{12}\z"),
             "accountId", config.AccountId,
             "the 12 digits of the AWS account to deploy into, e.g. 123456789012");
     }
@@ -44,7 +44,7 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> RepositoryName(InfraConfig config)
     {
         yield return new(
-            Is(config.RepositoryName, EcrNamePattern),
+            Matches(config.RepositoryName, EcrNamePattern),
             "repositoryName", config.RepositoryName,
             "an ECR repository name of 2 to 256 characters, e.g. quorum/elasticsearch; "
                 + "use lower-case letters and digits, with single dots, underscores, hyphens or slashes as separators");

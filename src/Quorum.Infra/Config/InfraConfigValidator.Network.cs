@@ -11,7 +11,7 @@ internal static partial class InfraConfigValidator
 
     internal const string AwsIdPattern = @"([0-9a-f]{8}|[0-9a-f]{17})\z";
 
-    internal const string Principal = @"^arn:aws:iam::[0-9]{12}:(root|(user|role)/[A-Za-z0-9_+=,.@/-]{1,512})\z";
+    internal const string PrincipalPattern = @"^arn:aws:iam::[0-9]{12}:(root|(user|role)/[A-Za-z0-9_+=,.@/-]{1,512})\z";
 
     private static readonly IPNetwork[] PrivateRanges =
         [IPNetwork.Parse("10.0.0.0/8"), IPNetwork.Parse("172.16.0.0/12"), IPNetwork.Parse("192.168.0.0/16")];
@@ -53,7 +53,7 @@ internal static partial class InfraConfigValidator
         var createsVpc = config.VpcId == "" && subnets.Count == 0;
         var hasSubnetPerZone = subnets.Count == config.ZoneLetters.Count
             && AreDistinct(subnets)
-            && subnets.All(subnet => Is(subnet, $"^subnet-{AwsIdPattern}"));
+            && subnets.All(subnet => Matches(subnet, $"^subnet-{AwsIdPattern}"));
         yield return new(
             createsVpc || hasSubnetPerZone,
             "subnetIds", string.Join(',', subnets),

@@ -15,12 +15,12 @@ internal static partial class InfraConfigValidator
         // Hide a PEM value, because a user may paste the certificate and its private key by mistake.
         var displayValue = parameterName.Contains("-----", StringComparison.Ordinal) ? "(secret)" : parameterName;
         yield return new(
-            parameterName == "" || Is(parameterName, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"),
+            parameterName == "" || Matches(parameterName, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"),
             "httpsCertificate", displayValue,
             $"the name of an SSM parameter of up to 128 characters, e.g. {config.ParameterPath}/https, "
                 + "or /aws/reference/secretsmanager/NAME for a secret");
         yield return new(
-            !Is(parameterName, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
+            !Matches(parameterName, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
             "httpsCertificate", parameterName,
             $"a different SSM path, e.g. {config.ParameterPath}/https, "
                 + "because Quorum manages the subfolders keystore, logins, roll, tls and users");
@@ -29,11 +29,11 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> KmsKey(InfraConfig config)
     {
         var key = config.KmsKey;
-        var isArn = Is(key, KeyArn);
+        var isArn = Matches(key, KeyArn);
 
         // Check early. AWS would reject a key, topic or policy from another region or account only midway through a deployment.
         yield return new(
-            !isArn || PartOf(key, ArnRegion) == config.Region,
+            !isArn || PartOf(key, ArnRegionIndex) == config.Region,
             "kmsKey", key,
             $"a key in {config.Region}, because the KMS key must be in the same region as the cluster's volumes");
     }
@@ -41,9 +41,9 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
     {
         var boundary = config.PermissionsBoundary;
-        var isArn = Is(boundary, PolicyArnPattern);
+        var isArn = Matches(boundary, PolicyArnPattern);
         yield return new(
-            !isArn || PartOf(boundary, ArnAccount) == "aws" || PartOf(boundary, ArnAccount) == config.AccountId,
+            !isArn || PartOf(boundary, ArnAccountIndex) == "aws" || PartOf(boundary, ArnAccountIndex) == config.AccountId,
             "permissionsBoundary", boundary,
             $"a policy in account {config.AccountId}, or an AWS-managed policy");
     }
@@ -53,16 +53,16 @@ internal static partial class InfraConfigValidator
         if (config.GitHubRepository == "") yield break;
 
         yield return new(
-            Is(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"),
+            Matches(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"),
             "gitHubRepository", config.GitHubRepository,
             "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
                 + "to find the two IDs, run `gh api repos/OWNER/NAME --jq \"[.owner.id,.id]\"`");
         yield return new(
-            Is(config.GitHubEnvironment, GitHubNamePattern),
+            Matches(config.GitHubEnvironment, GitHubNamePattern),
             "gitHubEnvironment", config.GitHubEnvironment,
             "the name of a GitHub environment, e.g. production");
         yield return new(
-            Is(config.GitHubBranch, GitHubNamePattern),
+            Matches(config.GitHubBranch, GitHubNamePattern),
             "gitHubBranch", config.GitHubBranch,
             "the name of a branch, e.g. main");
     }

@@ -33,7 +33,7 @@ internal static partial class InfraConfigValidator
             "backupBucket", config.BackupBucket,
             "a bucket in another region or account, not the cluster's own snapshot bucket");
         yield return new(
-            !Is(config.BackupKey, KeyArn) || PartOf(config.BackupKey, ArnRegion) == bucket.Region,
+            !Matches(config.BackupKey, KeyArn) || PartOf(config.BackupKey, ArnRegionIndex) == bucket.Region,
             "backupKey", config.BackupKey,
             $"a key in {bucket.Region}, because the KMS key must be in the same region as the backup bucket");
         yield return new(
@@ -45,5 +45,5 @@ internal static partial class InfraConfigValidator
     }
 
     private static bool AreValidSources(IReadOnlyList<string> sources, string pattern) =>
-        sources.Count <= MaxRestoreSources && sources.All(source => Is(source, pattern));
+        sources.Count <= MaxRestoreSources && sources.All(source => Matches(source, pattern));
 }

@@ -6,7 +6,7 @@ namespace Quorum.Infra.Config;
 internal static partial class InfraConfigValidator
 {
     // These are positions in an ARN, which has the form arn:aws:service:region:account:…
-    private const int ArnRegion = 3, ArnAccount = 4;
+    private const int ArnRegionIndex = 3, ArnAccountIndex = 4;
 
     private static readonly Func<InfraConfig, IEnumerable<Rule>>[] RulesInOrder =
     [
@@ -35,8 +35,8 @@ internal static partial class InfraConfigValidator
 
     public static IEnumerable<ConfigProblem> Validate(InfraConfig config) => RulesInOrder
         .SelectMany(rules => rules(config))
-        .Where(rule => !rule.Holds)
-        .Select(rule => new ConfigProblem(rule.Key, rule.Value, $"expected {rule.Right}"))
+        .Where(rule => !rule.IsSatisfied)
+        .Select(rule => new ConfigProblem(rule.Key, rule.Value, $"expected {rule.Expected}"))
         .Concat(TagRules.Problems(config))
         .Concat(BootScript.Problems(config))
         .Concat(NodeGroupRules.Problems(config));
@@ -50,11 +50,11 @@ internal static partial class InfraConfigValidator
                 + "To overwrite the damaged value, run ./build.sh ProvisionInfra");
     }
 
-    private static bool Is(string text, string pattern) => Regex.IsMatch(text, pattern);
+    private static bool Matches(string text, string pattern) => Regex.IsMatch(text, pattern);
 
     private static string PartOf(string arn, int part) => arn.Split(':')[part];
 
     /// <param name="Value">The key's value, as shown in the error message.</param>
-    /// <param name="Right">A description of a valid value. It follows the word "expected" in the message.</param>
-    private sealed record Rule(bool Holds, string Key, string Value, string Right);
+    /// <param name="Expected">A description of a valid value. It follows the word "expected" in the message.</param>
+    private sealed record Rule(bool IsSatisfied, string Key, string Value, string Expected);
 }

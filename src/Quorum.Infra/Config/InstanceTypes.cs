@@ -19,10 +19,10 @@ public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, boo
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceTypes
 {
-    private static readonly string[] Usual =
+    private static readonly string[] StandardSizes =
         ["large", "xlarge", "2xlarge", "4xlarge", "8xlarge", "12xlarge", "16xlarge"];
 
-    private static readonly Dictionary<string, int> Cpus = new()
+    private static readonly Dictionary<string, int> CpusBySize = new()
     {
         ["medium"] = 1,
         ["large"] = 2,
@@ -40,7 +40,7 @@ public static class InstanceTypes
     };
 
     // Each value is the family's memory in GiB for each virtual processor.
-    private static readonly Dictionary<string, int> Families = new()
+    private static readonly Dictionary<string, int> GiBPerCpuByFamily = new()
     {
         ["c5"] = 2,
         ["c6i"] = 2,
@@ -65,7 +65,7 @@ public static class InstanceTypes
         ["i4i"] = 8,
     };
 
-    private static readonly Dictionary<string, (int Cpus, int GiB)> Burstable = new()
+    private static readonly Dictionary<string, (int Cpus, int GiB)> BurstableSizes = new()
     {
         ["micro"] = (2, 1),
         ["small"] = (2, 2),
@@ -76,7 +76,7 @@ public static class InstanceTypes
     };
 
     internal static IEnumerable<string> Names =>
-        Families.Keys.Concat(["t3", "t3a", "t4g"]).SelectMany(SizesOf, (family, size) => $"{family}.{size}");
+        GiBPerCpuByFamily.Keys.Concat(["t3", "t3a", "t4g"]).SelectMany(SizesOf, (family, size) => $"{family}.{size}");
 
     /// <summary>Describes the valid alternatives to an unsupported instance type.</summary>
     public static string Instead(string type)
@@ -85,7 +85,7 @@ public static class InstanceTypes
         var sizes = SizesOf(family);
         return sizes.Count > 0
             ? $"a size of {family} that Quorum supports: {string.Join(", ", sizes)}"
-            : $"a type from the families {string.Join(", ", Families.Keys)}, t3, t3a or t4g, e.g. m7g.large";
+            : $"a type from the families {string.Join(", ", GiBPerCpuByFamily.Keys)}, t3, t3a or t4g, e.g. m7g.large";
     }
 
     /// <summary>Returns an instance type's properties, or null if the type is not supported.</summary>
@@ -95,9 +95,9 @@ public static class InstanceTypes
 
         // The name of a Graviton family ends in g, as in m7g.
         var arm = family.EndsWith('g');
-        return Families.TryGetValue(family, out var gibPerCpu)
-            ? new(Cpus[size], Cpus[size] * gibPerCpu * 1024, arm, Burstable: false)
-            : new(Burstable[size].Cpus, Burstable[size].GiB * 1024, arm, Burstable: true);
+        return GiBPerCpuByFamily.TryGetValue(family, out var gibPerCpu)
+            ? new(CpusBySize[size], CpusBySize[size] * gibPerCpu * 1024, arm, Burstable: false)
+            : new(BurstableSizes[size].Cpus, BurstableSizes[size].GiB * 1024, arm, Burstable: true);
     }
 
     /// <summary>
@@ -105,15 +105,15 @@ public static class InstanceTypes
     /// </summary>
     internal static bool CanReplace(string other, string type) =>
         other != type
-        && (Find(other), Find(type)) is ({ } theirs, { } ours)
-        && (theirs.Arm, theirs.Burstable) == (ours.Arm, ours.Burstable)
-        && theirs.MemoryMiB >= ours.MemoryMiB;
+        && (Find(other), Find(type)) is ({ } candidate, { } original)
+        && (candidate.Arm, candidate.Burstable) == (original.Arm, original.Burstable)
+        && candidate.MemoryMiB >= original.MemoryMiB;
 
     /// <summary>Returns the other instance types that have the same size and could replace the given type.</summary>
-    internal static IEnumerable<string> Like(string type) => Names.Where(other => other != type && Find(other) == Find(type));
+    internal static IEnumerable<string> EquivalentsOf(string type) => Names.Where(other => other != type && Find(other) == Find(type));
 
     /// <summary>Returns the next instance type in the family that has more memory, or null if the given type is the largest.</summary>
-    internal static string? Larger(string type)
+    internal static string? NextLarger(string type)
     {
         var family = type.Split('.')[0];
         var sizes = SizesOf(family).Select(size => $"{family}.{size}");
@@ -139,10 +139,10 @@ public static class InstanceTypes
 
     private static IReadOnlyCollection<string> SizesOf(string family) => family switch
     {
-        "t3" or "t3a" or "t4g" => Burstable.Keys,
+        "t3" or "t3a" or "t4g" => BurstableSizes.Keys,
         "c5" => ["large", "xlarge", "2xlarge", "4xlarge", "9xlarge", "12xlarge", "18xlarge", "24xlarge"],
         "i3en" => ["large", "xlarge", "2xlarge", "3xlarge", "6xlarge", "12xlarge", "24xlarge"],
-        _ when !Families.ContainsKey(family) => [],
-        _ => family.EndsWith('g') ? ["medium", .. Usual] : Usual,
+        _ when !GiBPerCpuByFamily.ContainsKey(family) => [],
+        _ => family.EndsWith('g') ? ["medium", .. StandardSizes] : StandardSizes,
     };
 }

@@ -93,7 +93,7 @@ internal sealed record KeptSlots(
     {
         Seed = slot.Seed || Seeds.Contains(slot.Name),
         Balanced = slot.Balanced || Targets.Contains(slot.Name),
-        HasNewProcessor = NewProcessor.Contains(slot.Name),
+        ChangesArchitecture = NewProcessor.Contains(slot.Name),
     };
 
     private SlotSpec WithPinnedVolume(SlotSpec slot) => Held?.GetValueOrDefault(slot.Name) is { } volume

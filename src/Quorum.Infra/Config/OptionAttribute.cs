@@ -16,14 +16,14 @@ internal sealed class OptionAttribute(string description) : Attribute
     public string? Example { get; init; }
 
     /// <summary>Another key that must be set for this key to have an effect.</summary>
-    public string? Needs { get; init; }
+    public string? RequiresKey { get; init; }
 
     /// <summary>
     /// A regular expression that decides at which plus signs a list is split. Needed only if an item can contain a plus sign, as in the
     /// email address <c>ops+alarms@example.org</c>.
     /// </summary>
     [StringSyntax(StringSyntaxAttribute.Regex)]
-    public string? SeparatingPlus { get; init; }
+    public string? SeparatorPattern { get; init; }
 
     /// <summary>Whether the value is written as a JSON array or object, because its strings may contain spaces and separators.</summary>
     public bool IsJson { get; init; }
@@ -35,7 +35,7 @@ internal sealed class OptionAttribute(string description) : Attribute
     /// Whether this option is left out of the stack's JSON export while it has its default value. This lets a release add an option without
     /// changing the exports of existing clusters.
     /// </summary>
-    public bool Quiet { get; init; }
+    public bool OmitIfDefault { get; init; }
 }
 
 /// <summary>Specifies a pattern that a key's value, or each list item, must match. The default value is always accepted.</summary>

@@ -57,14 +57,14 @@ public sealed record SlotSpec(
 
     internal SlotState State { get; init; }
 
-    internal bool HasNewProcessor { get; init; }
+    internal bool ChangesArchitecture { get; init; }
 
     /// <summary>
     /// Returns the name of a slot's Auto Scaling group, launch template and task family: <c>shop-es-a1</c>, or <c>shop_es-hot-a1</c> in a
     /// custom node group. Group names vary in length, so IAM policies must match the second form with <c>shop_*</c>. The underscore
     /// prevents that wildcard from matching another cluster, such as "shop-eu".
     /// </summary>
-    public static string AwsName(string cluster, string slot) => $"{cluster}{(NamesItsGroup(slot) ? '_' : '-')}{slot}";
+    public static string AwsName(string cluster, string slot) => $"{cluster}{(HasGroupInName(slot) ? '_' : '-')}{slot}";
 
     internal static bool IsName(string name) => Regex.IsMatch(name, @"^es-([a-z0-9-]+-)?[a-z][0-9]+\z");
 
@@ -76,10 +76,10 @@ public sealed record SlotSpec(
     [
         .. slots
             .OrderBy(slot => slot.ZoneIndex)
-            .ThenBy(slot => NamesItsGroup(slot.Name) ? slot.Group : "", StringComparer.Ordinal)
+            .ThenBy(slot => HasGroupInName(slot.Name) ? slot.Group : "", StringComparer.Ordinal)
             .ThenBy(slot => slot.Name.Length)
             .ThenBy(slot => slot.Name, StringComparer.Ordinal),
     ];
 
-    private static bool NamesItsGroup(string slot) => slot.Count('-') > 1;
+    private static bool HasGroupInName(string slot) => slot.Count('-') > 1;
 }

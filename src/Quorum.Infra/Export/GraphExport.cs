@@ -35,7 +35,7 @@ public static class GraphExport
         if (problems.Count > 0) throw new InfraConfigException(problems);
 
         return ExportAsync(
-            config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OwnResourcesOf(InfraProgram.OfTheBuild)));
+            config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OwnResourcesOf(InfraProgram.TeamAssembly)));
     }
 
     /// <param name="program">The Pulumi program. It receives the options for its root component. All of its resources must be descendants
@@ -51,7 +51,7 @@ public static class GraphExport
 
         // Record each resource's parent and options in a transformation, because Pulumi does not pass them to mocks. Every resource under
         // the component inherits the transformation.
-        ResourceTransformationResult? Note(ResourceTransformationArgs args)
+        ResourceTransformationResult? RecordResource(ResourceTransformationArgs args)
         {
             lock (created) created.Add(new(args.Resource, args.Args, args.Options));
             return null;
@@ -59,7 +59,7 @@ public static class GraphExport
 
         var options = new TestOptions { ProjectName = InfraProgram.Project, StackName = stack, IsPreview = false };
         var (all, results) = await Deployment.TestAsync(
-            mocks, options, () => program(new() { ResourceTransformations = { Note } }));
+            mocks, options, () => program(new() { ResourceTransformations = { RecordResource } }));
         ThrowIfOutsideTheComponent(all, created);
 
         var urns = UrnsOf(created, stack);
@@ -170,7 +170,7 @@ public static class GraphExport
         InfraConfig config, string stack, List<GraphNode> nodes, Dictionary<string, object?> outputs)
     {
         var keys = InfraConfigKeys.All
-            .Where(key => !key.Option.Quiet || key.IsSetIn(config))
+            .Where(key => !key.Option.OmitIfDefault || key.IsSetIn(config))
             .ToDictionary(key => key.Name, key => key.Get(config));
         var graph = new
         {

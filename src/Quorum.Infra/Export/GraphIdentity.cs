@@ -21,7 +21,7 @@ public static class GraphIdentity
         // the cached resource graph.
         IEnumerable<Type> parts = [typeof(InfraProgram), typeof(Deployment), typeof(Pulumi.Aws.Ec2.Vpc)];
         foreach (var part in parts) text.Append(part.Module.ModuleVersionId).AppendLine();
-        text.Append(InfraProgram.OfTheBuild?.ManifestModule.ModuleVersionId).AppendLine();
+        text.Append(InfraProgram.TeamAssembly?.ManifestModule.ModuleVersionId).AppendLine();
 
         foreach (var (name, value) in config.ToKeys())
             text.Append(name).Append('=').Append(value.Length).Append(':').AppendLine(value);

@@ -13,23 +13,23 @@ internal class MockCloud(InfraConfig config) : IMocks
 {
     private const int ArnSuffixBytes = 8;
 
-    private readonly Dictionary<(string Type, string Name), MockResourceArgs> seen = [];
+    private readonly Dictionary<(string Type, string Name), MockResourceArgs> registered = [];
 
     public MockResourceArgs? Find(string type, string name)
     {
-        lock (seen) return seen.GetValueOrDefault((type, name));
+        lock (registered) return registered.GetValueOrDefault((type, name));
     }
 
     public Task<(string? id, object state)> NewResourceAsync(MockResourceArgs args)
     {
-        lock (seen)
+        lock (registered)
         {
-            if (!seen.TryAdd((args.Type!, args.Name!), args))
+            if (!registered.TryAdd((args.Type!, args.Name!), args))
                 throw new InvalidOperationException($"{args.Type} {args.Name} is declared twice: its URN must be unique");
         }
 
         var id = IdOf(args);
-        var state = args.Inputs.SetItems(Computed(args.Type!, id, args.Inputs));
+        var state = args.Inputs.SetItems(ComputedOutputs(args.Type!, id, args.Inputs));
         return Task.FromResult<(string?, object)>((id, state));
     }
 
@@ -37,8 +37,8 @@ internal class MockCloud(InfraConfig config) : IMocks
     {
         "aws:index/getAvailabilityZones:getAvailabilityZones" => AvailabilityZones(),
         "aws:ssm/getParameter:getParameter" => State(("value", "ami-0" + Hash((string)args.Args["name"]))),
-        "aws:ec2/getVpc:getVpc" when NamesTheVpc(args, "id") => Vpc(),
-        "aws:ec2/getVpcEndpoint:getVpcEndpoint" when NamesTheVpc(args, "vpcId") =>
+        "aws:ec2/getVpc:getVpc" when IsConfiguredVpc(args, "id") => Vpc(),
+        "aws:ec2/getVpcEndpoint:getVpcEndpoint" when IsConfiguredVpc(args, "vpcId") =>
             State(("id", "not-looked-up"), ("privateDnsEnabled", false)),
         "aws:ec2/getSubnet:getSubnet" when ZoneOfSubnet(args) is { } zone =>
             State(("availabilityZone", zone), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
@@ -46,7 +46,7 @@ internal class MockCloud(InfraConfig config) : IMocks
             throw new NotSupportedException(
                 $"the Pulumi lookup {args.Token} cannot be resolved in a plan with these arguments. "
                     + "A plan can look up a VPC or subnet only by an ID from the options vpcId and subnetIds"),
-        _ => NotLookedUp(args),
+        _ => PlaceholderResult(args),
     });
 
     protected virtual string IdOf(MockResourceArgs resource) => $"{resource.Name}-id";
@@ -58,7 +58,7 @@ internal class MockCloud(InfraConfig config) : IMocks
         return State(("names", names));
     }
 
-    private bool NamesTheVpc(MockCallArgs args, string key) => config.VpcId.Equals(args.Args.GetValueOrDefault(key));
+    private bool IsConfiguredVpc(MockCallArgs args, string key) => config.VpcId.Equals(args.Args.GetValueOrDefault(key));
 
     private ImmutableDictionary<string, object> Vpc()
     {
@@ -83,7 +83,7 @@ internal class MockCloud(InfraConfig config) : IMocks
     /// <summary>
     /// Returns placeholder results for an AWS lookup in the team's own Pulumi code. The mocks never query the AWS account.
     /// </summary>
-    private ImmutableDictionary<string, object> NotLookedUp(MockCallArgs args)
+    private ImmutableDictionary<string, object> PlaceholderResult(MockCallArgs args)
     {
         var placeholders = State(
             ("id", "not-looked-up"),
@@ -93,34 +93,34 @@ internal class MockCloud(InfraConfig config) : IMocks
     }
 
     /// <summary>Returns the outputs that AWS would compute for a resource, limited to those that the program reads.</summary>
-    private ImmutableDictionary<string, object> Computed(
+    private ImmutableDictionary<string, object> ComputedOutputs(
         string type, string id, ImmutableDictionary<string, object> inputs)
     {
         var path = inputs.GetValueOrDefault("path", "/");
         string Name(string key = "name") => (string)inputs.GetValueOrDefault(key, id);
-        string Iam(string rest) => $"arn:aws:iam::{config.AccountId}:{rest}";
-        string Balancing(string rest) => config.Arn("elasticloadbalancing", $"{rest}/{Name()}/{Hash(id)}");
+        string IamArn(string rest) => $"arn:aws:iam::{config.AccountId}:{rest}";
+        string ElbArn(string rest) => config.Arn("elasticloadbalancing", $"{rest}/{Name()}/{Hash(id)}");
 
         return type switch
         {
             "aws:route53/zone:Zone" => State(("zoneId", id), ("arn", $"arn:aws:route53:::hostedzone/{id}")),
             "aws:s3/bucket:Bucket" => State(("arn", $"arn:aws:s3:::{Name("bucket")}")),
-            "aws:iam/role:Role" => State(("arn", Iam($"role{path}{Name()}"))),
-            "aws:iam/policy:Policy" => State(("arn", Iam($"policy{path}{Name()}"))),
-            "aws:iam/instanceProfile:InstanceProfile" => State(("arn", Iam($"instance-profile{path}{Name()}"))),
+            "aws:iam/role:Role" => State(("arn", IamArn($"role{path}{Name()}"))),
+            "aws:iam/policy:Policy" => State(("arn", IamArn($"policy{path}{Name()}"))),
+            "aws:iam/instanceProfile:InstanceProfile" => State(("arn", IamArn($"instance-profile{path}{Name()}"))),
             "aws:iam/openIdConnectProvider:OpenIdConnectProvider" =>
-                State(("arn", Iam($"oidc-provider/{Name("url")["https://".Length..]}"))),
+                State(("arn", IamArn($"oidc-provider/{Name("url")["https://".Length..]}"))),
             "aws:cloudwatch/logGroup:LogGroup" => State(("arn", config.Arn("logs", $"log-group:{Name()}"))),
             "aws:ecs/cluster:Cluster" => State(("arn", config.Arn("ecs", $"cluster/{Name()}"))),
             "aws:sns/topic:Topic" => State(("arn", config.Arn("sns", Name()))),
             "aws:kms/key:Key" => State(("keyId", id), ("arn", config.Arn("kms", $"key/{id}"))),
             "aws:lb/loadBalancer:LoadBalancer" => State(
-                ("arn", Balancing(Name("loadBalancerType") == "network" ? "loadbalancer/net" : "loadbalancer/app")),
+                ("arn", ElbArn(Name("loadBalancerType") == "network" ? "loadbalancer/net" : "loadbalancer/app")),
                 ("dnsName", $"{Name()}-{Hash(id)}.elb.{config.Region}.amazonaws.com"),
                 ("zoneId", "Z26RNL4JYFTOTI")),
             "aws:ec2/vpcEndpointService:VpcEndpointService" =>
                 State(("serviceName", $"com.amazonaws.vpce.{config.Region}.vpce-svc-0{Hash(id)}")),
-            "aws:lb/targetGroup:TargetGroup" => State(("arn", Balancing("targetgroup"))),
+            "aws:lb/targetGroup:TargetGroup" => State(("arn", ElbArn("targetgroup"))),
             "aws:ec2/launchTemplate:LaunchTemplate" => State(("latestVersion", 1d)),
             _ => State(("arn", config.Arn(type.Split(':', '/')[1], id))),
         };

@@ -11,9 +11,9 @@ namespace Quorum.Infra.Export;
 /// </summary>
 internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resources, bool IsSecret)
 {
-    private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const BindingFlags MemberFlags = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    private static readonly ConcurrentDictionary<Type, (string Name, MemberInfo Member)[]> Inputs = new();
+    private static readonly ConcurrentDictionary<Type, (string Name, MemberInfo Member)[]> InputsByType = new();
 
     /// <summary>
     /// Returns each resource argument's dependencies and whether it is secret, keyed by the name that the provider receives.
@@ -21,7 +21,7 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
     public static async Task<Dictionary<string, Origin>> OfArgsAsync(InputArgs args)
     {
         var origins = new Dictionary<string, Origin>();
-        foreach (var (name, member) in Inputs.GetOrAdd(args.GetType(), type => [.. InputsOf(type)]))
+        foreach (var (name, member) in InputsByType.GetOrAdd(args.GetType(), type => [.. InputsOf(type)]))
         {
             var value = member is FieldInfo field ? field.GetValue(args) : ((PropertyInfo)member).GetValue(args);
             origins[name] = await OfAsync(value);
@@ -35,11 +35,11 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
         if (value is null or string) return new(value, [], false);
 
         var type = value.GetType();
-        if (Argument(type, typeof(Input<>)) is { } input)
-            return await CallAsync(nameof(OfInputAsync), input, value);
-        if (Argument(type, typeof(Output<>)) is { } output)
-            return await CallAsync(nameof(OfOutputAsync), output, value);
-        if (Argument(type, typeof(Union<,>)) is not null)
+        if (GenericArgumentOf(type, typeof(Input<>)) is { } input)
+            return await InvokeGenericAsync(nameof(OfInputAsync), input, value);
+        if (GenericArgumentOf(type, typeof(Output<>)) is { } output)
+            return await InvokeGenericAsync(nameof(OfOutputAsync), output, value);
+        if (GenericArgumentOf(type, typeof(Union<,>)) is not null)
             return await OfAsync(type.GetProperty("Value")!.GetValue(value));
 
         var parts = await OfPartsAsync(value);
@@ -48,7 +48,7 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
 
     private static IEnumerable<(string Name, MemberInfo Member)> InputsOf(Type args)
     {
-        foreach (var member in args.GetMembers(Members))
+        foreach (var member in args.GetMembers(MemberFlags))
         {
             // Pulumi's [Input] attribute has no public property for the input's name, so read its constructor argument by reflection.
             // Fields are included, because list inputs have the attribute on their backing field.
@@ -75,7 +75,7 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
         return parts;
     }
 
-    private static Task<Origin> CallAsync(string method, Type argument, object value)
+    private static Task<Origin> InvokeGenericAsync(string method, Type argument, object value)
     {
         var generic = typeof(Origin).GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!;
         return (Task<Origin>)generic.MakeGenericMethod(argument).Invoke(null, [value])!;
@@ -93,11 +93,11 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
 
     /// <summary>
     /// Returns the first generic argument of a type, such as <c>string</c> for <c>Output&lt;string&gt;</c>. Returns null unless the type
-    /// is, or derives from, the generic type <paramref name="open"/>.
+    /// is, or derives from, the generic type <paramref name="genericDefinition"/>.
     /// </summary>
-    private static Type? Argument(Type? type, Type open)
+    private static Type? GenericArgumentOf(Type? type, Type genericDefinition)
     {
-        while (type is not null && !(type.IsGenericType && type.GetGenericTypeDefinition() == open))
+        while (type is not null && !(type.IsGenericType && type.GetGenericTypeDefinition() == genericDefinition))
             type = type.BaseType;
 
         return type?.GetGenericArguments()[0];

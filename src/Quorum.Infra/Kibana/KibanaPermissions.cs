@@ -21,7 +21,7 @@ internal static class KibanaPermissions
         [
             Allow(
                 "KibanasImage",
-                $"{DeployPolicies.ReadsImages} {DeployPolicies.PushesImages}",
+                $"{DeployPolicies.EcrReadActions} {DeployPolicies.EcrPushActions}",
                 [KibanaComponent.RepositoryArn(config)]),
             Allow("KibanaRunsOnFargate", "ecs:RegisterTaskDefinition TagResource", [definitions]),
             Allow(

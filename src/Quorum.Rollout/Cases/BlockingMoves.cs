@@ -10,7 +10,7 @@ namespace Quorum.Rollout.Cases;
 internal static class BlockingMoves
 {
     /// <summary>The roll cancels a relocation only if it needs more than this time to finish.</summary>
-    private static readonly TimeSpan LongMove = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan LongMoveThreshold = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// The time that unassigned shard copies get to start recovering. After that, the roll assumes that they are queued behind shard
@@ -28,7 +28,8 @@ internal static class BlockingMoves
     /// <summary>Returns the relocations that block the recovery of a missing shard copy and will not finish soon.</summary>
     public static IEnumerable<IncomingCopy> LongRelocations(RollView view, Recoveries recoveries) =>
         Of(view, shard => recoveries.ThrottledOn.GetValueOrDefault($"{shard}")).Where(move =>
-            view.Cluster.Nodes[move.Slot] is { } target && recoveries.BytesLeft(move, target) > target.CopyRate * LongMove.TotalSeconds);
+            view.Cluster.Nodes[move.Slot] is { } target
+            && recoveries.BytesLeft(move, target) > target.CopyRate * LongMoveThreshold.TotalSeconds);
 
     /// <summary>Returns true if a relocation would be in the way, provided that the missing copies are throttled.</summary>
     public static bool MayExist(RollView view) => Of(view, _ => view.Goal.All).Any();

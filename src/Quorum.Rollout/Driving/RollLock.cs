@@ -6,19 +6,19 @@ namespace Quorum.Rollout;
 /// <summary>The cluster's lock. Whoever changes its infrastructure or its slots holds it.</summary>
 public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Policy policy, IRollEvents events)
 {
-    private const string WayOut = "if access was denied, check your permissions (ssm:*Parameter); otherwise wait, and run again";
+    private const string AcquireRemedy = "if access was denied, check your permissions (ssm:*Parameter); otherwise wait, and run again";
 
-    private DateTimeOffset _heartbeat;
-    private LockLease? _term;
+    private DateTimeOffset _lastHeartbeat;
+    private LockLease? _lease;
 
     /// <summary>Gets the other holder when a heartbeat during some work finds one.</summary>
-    internal Action<string>? WhenLost { get; init; }
+    internal Action<string>? OnLost { get; init; }
 
     /// <summary>Gets the other holder when the lock is first found taken, before the wait for its next heartbeat.</summary>
-    internal Action<string>? WhenWaiting { get; init; }
+    internal Action<string>? OnWaiting { get; init; }
 
     /// <summary>The last heartbeats have failed, so the lock may have expired.</summary>
-    internal bool IsInDoubt => _term is { IsRenewalOverdue: true };
+    internal bool IsInDoubt => _lease is { IsRenewalOverdue: true };
 
     /// <inheritdoc cref="LockAnswer.FormerHolderEnded"/>
     internal DateTimeOffset? FormerHolderEnded { get; private set; }
@@ -27,11 +27,11 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     public async ValueTask TakeAsync(string clusterName, CancellationToken cancellation)
     {
         if (owner.IsLent) return;
-        DateTimeOffset? firstSeen = null;
-        var began = clock.Now;
+        DateTimeOffset? firstHeartbeat = null;
+        var startedAt = clock.Now;
         var errors = 0;
-        var what = $"the lock of {clusterName}, which expires {Durations.Text(policy.Lock.Expiry)} after its holder's last heartbeat";
-        await foreach (var _ in new Wait(what, Wait.NoTimeout, policy.Lock.HeartbeatEvery / 4, clock).PollsAsync(cancellation))
+        var subject = $"the lock of {clusterName}, which expires {Durations.Text(policy.Lock.Expiry)} after its holder's last heartbeat";
+        await foreach (var _ in new Wait(subject, Wait.NoTimeout, policy.Lock.HeartbeatEvery / 4, clock).PollsAsync(cancellation))
         {
             try
             {
@@ -41,26 +41,26 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
                 if (answer.Held)
                 {
                     FormerHolderEnded = answer.FormerHolderEnded;
-                    _heartbeat = now;
-                    _term = new(now, policy.Lock, clock);
+                    _lastHeartbeat = now;
+                    _lease = new(now, policy.Lock, clock);
                     return;
                 }
                 // A holder whose heartbeat moves while we watch is alive; another one is waited out.
                 // An earlier heartbeat proves nothing, because the store may be showing the last writes of a finished run late.
-                var isAlive = answer.Heartbeat > firstSeen && answer.Heartbeat > began;
-                if (isAlive) throw new RollLockedException(clusterName, answer, now - answer.Heartbeat);
-                if (firstSeen is null) WhenWaiting?.Invoke(answer.Holder);
-                firstSeen ??= answer.Heartbeat;
+                var isHolderAlive = answer.Heartbeat > firstHeartbeat && answer.Heartbeat > startedAt;
+                if (isHolderAlive) throw new RollLockedException(clusterName, answer, now - answer.Heartbeat);
+                if (firstHeartbeat is null) OnWaiting?.Invoke(answer.Holder);
+                firstHeartbeat ??= answer.Heartbeat;
             }
-            catch (TransientPortException trouble)
+            catch (TransientPortException failure)
             {
-                events.Troubled(clock.Now, trouble.Message);
+                events.Troubled(clock.Now, failure.Message);
                 if (++errors > policy.MaxErrorsInARow)
-                    throw new StageException($"the cluster's lock cannot be taken: {trouble.Message}", WayOut, trouble);
+                    throw new StageException($"the cluster's lock cannot be taken: {failure.Message}", AcquireRemedy, failure);
             }
             catch (RefusedPortException refusal)
             {
-                throw new StageException($"the cluster's lock cannot be taken: {refusal.Message}", WayOut, refusal);
+                throw new StageException($"the cluster's lock cannot be taken: {refusal.Message}", AcquireRemedy, refusal);
             }
         }
     }
@@ -69,31 +69,31 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     /// <returns>Who holds the lock instead of us; null while it is ours.</returns>
     public async ValueTask<string?> FindOtherHolderAsync(bool now)
     {
-        if (!now && clock.Now - _heartbeat < policy.Lock.HeartbeatEvery) return null;
+        if (!now && clock.Now - _lastHeartbeat < policy.Lock.HeartbeatEvery) return null;
         LockAnswer answer;
-        DateTimeOffset asked;
+        DateTimeOffset sentAt;
         do
         {
-            asked = clock.Now;
-            _heartbeat = asked;
-            answer = await store.HeartbeatAsync(owner, asked, CancellationToken.None);
+            sentAt = clock.Now;
+            _lastHeartbeat = sentAt;
+            answer = await store.HeartbeatAsync(owner, sentAt, CancellationToken.None);
             // A process that stood still after the question has an answer that is no longer true.
-        } while (answer.Held && clock.Now - asked > policy.Lock.Expiry / 2);
-        _term = answer.Held ? new(asked, policy.Lock, clock) : null;
+        } while (answer.Held && clock.Now - sentAt > policy.Lock.Expiry / 2);
+        _lease = answer.Held ? new(sentAt, policy.Lock, clock) : null;
         return answer.Held ? null : answer.Holder;
     }
 
-    /// <summary>Returns the term within which a call may be sent. An overdue heartbeat is made up for first.</summary>
+    /// <summary>Returns the lease within which a call may be sent. An overdue heartbeat is made up for first.</summary>
     /// <exception cref="TransientPortException">Another run has the lock.</exception>
-    internal async ValueTask<LockLease> TermAsync()
+    internal async ValueTask<LockLease> EnsureLeaseAsync()
     {
-        var term = _term;
-        if (term is { IsRenewalOverdue: false }) return term;
+        var lease = _lease;
+        if (lease is { IsRenewalOverdue: false }) return lease;
 
         var holder = await FindOtherHolderAsync(now: true);
-        if (holder is not null) WhenLost?.Invoke(holder);
+        if (holder is not null) OnLost?.Invoke(holder);
 
-        return _term ?? throw new TransientPortException($"Quorum did not send a request, because {holder} has the lock on the cluster");
+        return _lease ?? throw new TransientPortException($"Quorum did not send a request, because {holder} has the lock on the cluster");
     }
 
     /// <summary>Keeps the lock while something else than the roll is at work.</summary>
@@ -104,11 +104,11 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
             await Task.WhenAny(work, clock.Delay(policy.Lock.HeartbeatEvery, CancellationToken.None));
             try
             {
-                if (await FindOtherHolderAsync(now: true) is { } holder) WhenLost?.Invoke(holder);
+                if (await FindOtherHolderAsync(now: true) is { } holder) OnLost?.Invoke(holder);
             }
-            catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+            catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
             {
-                events.Troubled(clock.Now, trouble.Message);
+                events.Troubled(clock.Now, failure.Message);
             }
         }
         await work;
@@ -120,10 +120,10 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
         {
             if (!owner.IsLent) await store.ReleaseAsync(owner, CancellationToken.None);
         }
-        catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
         {
             // The lock expires by itself.
-            events.Troubled(clock.Now, trouble.Message);
+            events.Troubled(clock.Now, failure.Message);
         }
     }
 }

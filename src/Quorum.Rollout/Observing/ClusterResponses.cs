@@ -7,9 +7,9 @@ namespace Quorum.Rollout.Observing;
 /// <param name="Uuids">The cluster UUID from each response that can contain one.</param>
 /// <param name="Master">The elected master, or null when there is none.</param>
 /// <param name="Nodes">The nodes in the node list, identified in the same way as <paramref name="Master"/>.</param>
-/// <param name="Counts">The node count from each response that contains one.</param>
+/// <param name="NodeCounts">The node count from each response that contains one.</param>
 internal sealed record ClusterResponses(
-    IReadOnlyList<string?> Uuids, string? Master, IReadOnlyList<string> Nodes, IReadOnlyList<int> Counts)
+    IReadOnlyList<string?> Uuids, string? Master, IReadOnlyList<string> Nodes, IReadOnlyList<int> NodeCounts)
 {
     /// <summary>
     /// The maximum number of attempts to get consistent responses. They disagree briefly whenever a node joins or leaves.
@@ -35,7 +35,7 @@ internal sealed record ClusterResponses(
             if (Master is null) return "there is no elected master";
             if (!Nodes.Contains(Master)) return "the cluster's responses disagree: the elected master is not in the list of nodes";
 
-            var counts = Counts.Distinct().ToList();
+            var counts = NodeCounts.Distinct().ToList();
             if (counts.Count > 1) return $"the cluster's responses disagree on the number of nodes: {string.Join(" and ", counts)}";
 
             return IsTableConfirmed ? null : "the responding node did not reach the master, so its list of shards may be outdated";

@@ -33,7 +33,7 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Respons
     }
 
     /// <summary>True when a cluster with a majority of the nodes was found, so the other nodes need not be queried.</summary>
-    public bool IsSettled => Member?.KnownNodeCount * 2 > Nodes;
+    public bool HasFoundMajority => Member?.KnownNodeCount * 2 > Nodes;
 
     /// <summary>
     /// True if the password is wrong: most nodes reject it, and no cluster member accepts it. One response is not enough to decide, because

@@ -14,11 +14,12 @@ internal static class DecisionText
             DecisionKind.Create => $"create the services of {slots}",
             DecisionKind.OpenSet => $"next to restart: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
             DecisionKind.Prepare =>
-                $"keep the shard copies on {slots} from being rebuilt elsewhere during the restart ({Suppression(observation, policy)})",
+                $"keep the shard copies on {slots} from being rebuilt elsewhere during the restart "
+                    + $"({DescribeSuppression(observation, policy)})",
             DecisionKind.Stop when Rules.WorkRules.InterruptsSnapshot(observation.Cluster, decision.Slots) =>
                 $"stop {slots}, although a running snapshot will then lack shards",
             DecisionKind.Stop => $"stop {slots}",
-            DecisionKind.Replace => $"replace {Replaced(decision.Slots, observation, goal)}",
+            DecisionKind.Replace => $"replace {DescribeInstances(decision.Slots, observation, goal)}",
             DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" as soon as its instance is ready. For now, {why}" : "")}",
             DecisionKind.Unsuppress =>
                 $"let shards move again{(slots.Length == 0 ? "" : $": Quorum tells Elasticsearch that the restart of {slots} is over")}",
@@ -39,11 +40,11 @@ internal static class DecisionText
             DecisionKind.RolledBack => $"rolled back: {slots}",
             DecisionKind.Halt => $"halted by {decision.Why?.Name}: {why}",
             DecisionKind.Superseded => $"superseded: {why}",
-            _ => Waiting(decision, slots, why, policy),
+            _ => DescribeWait(decision, slots, why, policy),
         };
     }
 
-    private static string Waiting(Decision decision, string slots, string why, Policy policy) => decision.For switch
+    private static string DescribeWait(Decision decision, string slots, string why, Policy policy) => decision.For switch
     {
         WaitFor.TaskStopped =>
             $"waiting for {slots} to be STOPPED (SIGTERM, then SIGKILL after {Words.RoundedDuration(policy.StopTimeout)})",
@@ -61,12 +62,12 @@ internal static class DecisionText
         _ => $"waiting: {why}",
     };
 
-    private static string Suppression(Observation observation, Policy policy) =>
+    private static string DescribeSuppression(Observation observation, Policy policy) =>
         policy.Suppression == SuppressionMode.RestartRecord && observation.Cluster.ShutdownRecordsUsable
             ? "using the node shutdown API"
             : "by setting allocation.enable: primaries";
 
-    private static string Replaced(SlotSet slots, Observation observation, Goal goal)
+    private static string DescribeInstances(SlotSet slots, Observation observation, Goal goal)
     {
         var parts = new List<string>(slots.Count);
         foreach (var slot in slots)
@@ -84,8 +85,8 @@ internal static class DecisionText
         var isVersionChange = record.ChangesVersion(goal);
         if (isVersionChange && slot.Phase == RollPhase.MasterEligible) return "in an upgrade, master-eligible slots go last and one by one";
         if (record.SetsDone == 0 && set.Count == 1) return "one slot goes first, so that a bad change affects only that slot";
-        var what = isVersionChange ? $"{slot.Phase.Words()}, zone {slot.Zone}" : $"zone {slot.Zone}";
+        var setLabel = isVersionChange ? $"{slot.Phase.Words()}, zone {slot.Zone}" : $"zone {slot.Zone}";
         var last = set.Contains(cluster.ElectedMaster) ? "; the elected master's zone is last" : "";
-        return $"{what}: as many slots as can safely restart together{last}";
+        return $"{setLabel}: as many slots as can safely restart together{last}";
     }
 }

@@ -25,7 +25,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
 
     public static long BytesOf(ShardView shard) => shard.Bytes * shard.Copies.Length;
 
-    public static string Indices(IEnumerable<ShardView> shards)
+    public static string DescribeIndices(IEnumerable<ShardView> shards)
     {
         var names = shards.Select(shard => shard.Index).Distinct().ToList();
         var shown = List(names, MaxNames);
@@ -36,12 +36,12 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     {
         var pools = Pools();
         var findings = new List<Finding>();
-        foreach (var pool in pools.Where(pool => pool.Shrinks))
+        foreach (var pool in pools.Where(pool => pool.LosesSlots))
         {
-            var open = ApplyFilter(pool, _clusterFilter);
+            var allowedPool = ApplyFilter(pool, _clusterFilter);
             findings.AddRange(TooFewNodes(pool));
-            findings.AddRange(FindBlockedByFilter(pool, open));
-            findings.AddRange(TooManyShardsPerNode(pool, open));
+            findings.AddRange(FindBlockedByFilter(pool, allowedPool));
+            findings.AddRange(TooManyShardsPerNode(pool, allowedPool));
             findings.AddRange(TooLittleDisk(pool, pools));
         }
 
@@ -77,7 +77,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
             var maxCopies = MaxCopies(pool, copies);
             if (maxCopies >= copies) continue;
 
-            var messageStart = $"{_messagePrefix}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, "
+            var messageStart = $"{_messagePrefix}each shard of {DescribeIndices(shards)} has {Count(copies, "copy", "copies")}, "
                 + $"but tier {pool.Name} would have";
             var index = shards.First().Index;
             var fewerReplicasHint = maxCopies < 2
@@ -106,8 +106,8 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     /// Finds shard copies that could not leave a draining slot, because allocation filters or their index's <c>total_shards_per_node</c>
     /// keep them off the remaining nodes.
     /// </summary>
-    /// <param name="open">The tier's slots that the cluster-wide allocation filter allows.</param>
-    private IEnumerable<Finding> FindBlockedByFilter(Pool pool, Pool open)
+    /// <param name="allowedPool">The tier's slots that the cluster-wide allocation filter allows.</param>
+    private IEnumerable<Finding> FindBlockedByFilter(Pool pool, Pool allowedPool)
     {
         // A shrink pins its index only for a while, and the drain waits for it.
         var indicesToMove = pool.Shards
@@ -118,12 +118,13 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
 
         // Indices that are blocked by the same setting, such as indices from one template, are reported in one message.
         return from index in indicesToMove
-               let obstacle = FindObstacle(index, ApplyFilter(open, index.First().Filter))
+               let obstacle = FindObstacle(index, ApplyFilter(allowedPool, index.First().Filter))
                where obstacle is not null
                group index.First() by obstacle.Value into blockedShards
                select new Finding(
                    blockedShards.Key.Name,
-                   $"{_messagePrefix}some shard copies of {Indices(blockedShards)} would have no node to move to: {blockedShards.Key.Why}",
+                   $"{_messagePrefix}some shard copies of {DescribeIndices(blockedShards)} "
+                       + $"would have no node to move to: {blockedShards.Key.Why}",
                    "declare more slots that can hold these shards, or first change the allocation setting that blocks them: "
                        + $"PUT /{blockedShards.First().Index}/_settings"
                        + (_clusterFilter is null
@@ -131,12 +132,12 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
                            : "; for a cluster-wide filter, use PUT /_cluster/settings, or deploy elasticsearch.yml"));
     }
 
-    private IEnumerable<Finding> TooManyShardsPerNode(Pool pool, Pool open)
+    private IEnumerable<Finding> TooManyShardsPerNode(Pool pool, Pool allowedPool)
     {
         if (view.Cluster.MostPerNode is not { } max) yield break;
 
         var copies = pool.Shards.Sum(NeededCopies);
-        var nodes = open.Slots.Count;
+        var nodes = allowedPool.Slots.Count;
         if (copies <= (long)max * nodes) yield break;
 
         yield return new(
@@ -258,7 +259,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     }
 
     /// <summary>Holds a set of slots and the shards that must be on them.</summary>
-    private sealed record Pool(string Name, SlotSet Slots, bool Shrinks, List<ShardView> Shards);
+    private sealed record Pool(string Name, SlotSet Slots, bool LosesSlots, List<ShardView> Shards);
 
     /// <summary>The combined size of the shards that share the same slots and have the same number of replicas.</summary>
     /// <param name="Bytes">The total size of the shards, counting one copy of each.</param>

@@ -29,7 +29,7 @@ internal static class Departures
 
     public static ReshapeDecision? ChangeRolesOfNextSlot(ReshapeView view)
     {
-        var slot = view.Next(view.ChangingRoles);
+        var slot = view.FirstInOrder(view.ChangingRoles);
         if (slot.IsEmpty) return null;
 
         return Drain(view, slot.Where(view.MustBeEmptied))
@@ -49,7 +49,7 @@ internal static class Departures
 
     public static ReshapeDecision? StopNextLeavingMaster(ReshapeView view)
     {
-        var slot = view.Next(view.ToStop);
+        var slot = view.FirstInOrder(view.ToStop);
         if (slot.IsEmpty) return null;
 
         return LeaveVoting(view, slot) ?? Stop(view, slot);

@@ -8,9 +8,9 @@ namespace Quorum.Rollout.Reshaping;
 /// write must change every exclusion. During a drain each one gets a stamp, which is a pattern that matches no node, and the last write
 /// removes the stamps. A stamp has a hash of all exclusions, and so also reveals that somebody else has changed one.
 /// </remarks>
-/// <param name="given">The exclusions in the cluster settings, by their full names.</param>
+/// <param name="stored">The exclusions in the cluster settings, by their full names.</param>
 /// <param name="fileSettings">The exclusions in <c>elasticsearch.yml</c>. They are copied to the cluster settings during a drain.</param>
-internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IReadOnlyDictionary<string, string> fileSettings)
+internal sealed class Exclusions(IReadOnlyDictionary<string, string> stored, IReadOnlyDictionary<string, string> fileSettings)
 {
     public const string Prefix = "cluster.routing.allocation.exclude.", NameSetting = Prefix + "_name";
 
@@ -18,7 +18,7 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     private const string StampPrefix = "*.by-quorum-";
 
     /// <summary>The node names in the cluster setting.</summary>
-    public string[] Names => Items(WithoutStamp(given.GetValueOrDefault(NameSetting, "")));
+    public string[] Names => Items(WithoutStamp(stored.GetValueOrDefault(NameSetting, "")));
 
     /// <summary>True if an exclusion may have been switched off during a drain, or if stamps remain after one.</summary>
     public bool NeedRepair => WritesFor(Names).Count > 0;
@@ -36,11 +36,12 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
         var wanted = DesiredExclusions(names);
         var stamped = Enumerable.Range(0, wanted.Count + 1).Select(variant => AddStamp(wanted, variant));
 
-        var isAlone = fileSettings.Count == 0 && wanted.All(each => each.Setting == NameSetting);
-        if (RemovalMarks.OwnNames(names).Any() && !isAlone) return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
+        var hasOnlyNameFilter = fileSettings.Count == 0 && wanted.All(each => each.Setting == NameSetting);
+        if (RemovalMarks.OwnNames(names).Any() && !hasOnlyNameFilter)
+            return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
 
-        var unstampedWrite = wanted.ToDictionary(each => each.Setting, each => each.IsCopy ? null : each.Text);
-        if (IsStored(unstampedWrite) && (isAlone || !isForced)) return [];
+        var unstampedWrite = wanted.ToDictionary(each => each.Setting, each => each.IsCopiedFromFile ? null : each.Text);
+        if (IsStored(unstampedWrite) && (hasOnlyNameFilter || !isForced)) return [];
 
         return ChangesAll(unstampedWrite) ? [unstampedWrite] : [stamped.First(ChangesAll), unstampedWrite];
     }
@@ -48,8 +49,8 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     private List<Exclusion> DesiredExclusions(IReadOnlyList<string> names)
     {
         var others =
-            from setting in given.Keys.Union(fileSettings.Keys).Except([NameSetting]).Order(StringComparer.Ordinal)
-            select new Exclusion(setting, TextOf(setting), IsCopy(setting));
+            from setting in stored.Keys.Union(fileSettings.Keys).Except([NameSetting]).Order(StringComparer.Ordinal)
+            select new Exclusion(setting, TextOf(setting), IsCopiedFromFile(setting));
         return [DesiredNameExclusion(names), .. others];
     }
 
@@ -60,22 +61,23 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
         var removed = Names.Except(names).ToList();
         var kept = (text?.Split(',') ?? []).Where(item => !removed.Contains(item.Trim()));
         List<string> items = [.. kept, .. names.Except(Items(text ?? ""))];
-        if (items is []) return new(NameSetting, fileSettings.GetValueOrDefault(NameSetting), IsCopy: true);
+        if (items is []) return new(NameSetting, fileSettings.GetValueOrDefault(NameSetting), IsCopiedFromFile: true);
 
         var edited = string.Join(',', items);
         var addsOnlyQuorumNames = !ForeignItems(edited).Except(ForeignItems(text ?? "")).Any();
-        return new(NameSetting, edited, IsCopy(NameSetting) && addsOnlyQuorumNames);
+        return new(NameSetting, edited, IsCopiedFromFile(NameSetting) && addsOnlyQuorumNames);
     }
 
-    private string? TextOf(string setting) => given.TryGetValue(setting, out var text) && !text.Split(',').All(IsStamp)
+    private string? TextOf(string setting) => stored.TryGetValue(setting, out var text) && !text.Split(',').All(IsStamp)
         ? WithoutStamp(text)
         : fileSettings.GetValueOrDefault(setting);
 
     /// <summary>Returns true if the team's part of an exclusion comes from <c>elasticsearch.yml</c>.</summary>
-    private bool IsCopy(string setting)
+    private bool IsCopiedFromFile(string setting)
     {
-        if (!given.TryGetValue(setting, out var text)) return fileSettings.ContainsKey(setting);
-        if (Array.Find(Items(text), IsStamp) is { } stamp) return stamp.EndsWith(CopyMark(WithoutStamp(text)), StringComparison.Ordinal);
+        if (!stored.TryGetValue(setting, out var text)) return fileSettings.ContainsKey(setting);
+        if (Array.Find(Items(text), IsStamp) is { } stamp)
+            return stamp.EndsWith(FileCopyMark(WithoutStamp(text)), StringComparison.Ordinal);
 
         // Earlier releases copied the names without a stamp.
         var quorumNames = RemovalMarks.OwnNames(Items(text)).ToList();
@@ -84,14 +86,14 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
             && ForeignItems(text).SequenceEqual(Items(fileValue).Except(quorumNames));
     }
 
-    private bool IsStored(Dictionary<string, string?> write) => write.All(each => given.GetValueOrDefault(each.Key) == each.Value);
+    private bool IsStored(Dictionary<string, string?> write) => write.All(each => stored.GetValueOrDefault(each.Key) == each.Value);
 
     /// <summary>Returns true if Elasticsearch would see a change in every exclusion that is not empty.</summary>
     private bool ChangesAll(Dictionary<string, string?> write) => write.All(each =>
     {
         var fileValue = fileSettings.GetValueOrDefault(each.Key, "");
         var after = Items(each.Value ?? fileValue);
-        return after is [] || !after.SequenceEqual(Items(given.GetValueOrDefault(each.Key, fileValue)));
+        return after is [] || !after.SequenceEqual(Items(stored.GetValueOrDefault(each.Key, fileValue)));
     });
 
     /// <param name="variant">Makes a write differ from the previous one when the exclusions are the same.</param>
@@ -102,23 +104,23 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
 
         string? WithStamp(Exclusion each)
         {
-            if (Items(each.Text ?? "") is []) return each.IsCopy ? null : each.Text;
+            if (Items(each.Text ?? "") is []) return each.IsCopiedFromFile ? null : each.Text;
 
             // Elasticsearch allows a trailing comma in a list of addresses, but no empty item before the stamp.
             var items = each.Text!.TrimEnd(',');
-            return $"{items},{stamp}{(each.IsCopy ? CopyMark(each.Text) : "")}{each.Text[items.Length..]}";
+            return $"{items},{stamp}{(each.IsCopiedFromFile ? FileCopyMark(each.Text) : "")}{each.Text[items.Length..]}";
         }
     }
 
     /// <summary>Has a hash of the copied items, because a copy that the team has edited must stay after the drain.</summary>
-    private static string CopyMark(string list) => $"-copy-{ShortHash.Of(ForeignItems(list))}";
+    private static string FileCopyMark(string list) => $"-copy-{ShortHash.Of(ForeignItems(list))}";
 
     private static IEnumerable<string> ForeignItems(string list) =>
-        Items(list).Except(RemovalMarks.OwnNames(Items(list)).SelectMany(RemovalMarks.Signed));
+        Items(list).Except(RemovalMarks.OwnNames(Items(list)).SelectMany(RemovalMarks.WithOwnerMarker));
 
     private static bool IsStamp(string item) => item.TrimStart().StartsWith(StampPrefix, StringComparison.Ordinal);
 
     /// <param name="Text">The value without a stamp, or null if there is none.</param>
-    /// <param name="IsCopy">Whether the cluster setting is reset when the drain ends.</param>
-    private sealed record Exclusion(string Setting, string? Text, bool IsCopy);
+    /// <param name="IsCopiedFromFile">Whether the cluster setting is reset when the drain ends.</param>
+    private sealed record Exclusion(string Setting, string? Text, bool IsCopiedFromFile);
 }

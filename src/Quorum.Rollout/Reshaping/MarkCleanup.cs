@@ -27,7 +27,7 @@ internal static class MarkCleanup
         return ClearAllExcept(view, canFinish ? SlotsToKeepDraining(view) : SlotSet.Empty, SlotSet.Empty);
     }
 
-    private static SlotSet InProgress(ReshapeView view) => view.ChangingRoles.IsEmpty ? view.ToStop : view.Next(view.ChangingRoles);
+    private static SlotSet InProgress(ReshapeView view) => view.ChangingRoles.IsEmpty ? view.ToStop : view.FirstInOrder(view.ChangingRoles);
 
     private static SlotSet SlotsToKeepDraining(ReshapeView view) =>
         InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)) - view.Shrinking;

@@ -88,7 +88,7 @@ internal static class Refusals
         var first = shards.FirstOrDefault();
         if (first is null) return new("tier-last-node", $"{lossText}, but new indices need a node in this tier", keepRoleHint);
 
-        var problem = $"{lossText}, but still holds {Size(shards.Sum(CapacityCheck.BytesOf))} of {CapacityCheck.Indices(shards)}";
+        var problem = $"{lossText}, but still holds {Size(shards.Sum(CapacityCheck.BytesOf))} of {CapacityCheck.DescribeIndices(shards)}";
         var isNeededWhenEmpty = (tier & (SlotRoles.Content | SlotRoles.Hot)) != 0;
         if (isNeededWhenEmpty) return new("tier-vanishes", problem, keepRoleHint);
 

@@ -11,8 +11,8 @@ namespace Quorum.Rollout.Reshaping;
 internal sealed class RemovalMarks
 {
     private const string ReasonPrefix = "quorum-reshape:";
-    private const string Signature = ".by-quorum";
-    private const string Filter = Exclusions.NameSetting + "=";
+    private const string OwnerSuffix = ".by-quorum";
+    private const string FilterPrefix = Exclusions.NameSetting + "=";
 
     private readonly ClusterSnapshot _cluster;
     private readonly Goal _goal;
@@ -44,21 +44,21 @@ internal sealed class RemovalMarks
 
     public static string Reason(string slot) => ReasonPrefix + slot;
 
-    public static string[] Signed(string slot) => [slot, slot + Signature];
+    public static string[] WithOwnerMarker(string slot) => [slot, slot + OwnerSuffix];
 
     public static bool IsOurs(ShutdownRecord record) =>
         record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
 
     /// <summary>Returns the slot names that Quorum added to a filter or to the voting exclusions.</summary>
     public static IEnumerable<string> OwnNames(IEnumerable<string> names) => names
-        .Where(name => name.EndsWith(Signature, StringComparison.Ordinal))
-        .Select(name => name[..^Signature.Length]);
+        .Where(name => name.EndsWith(OwnerSuffix, StringComparison.Ordinal))
+        .Select(name => name[..^OwnerSuffix.Length]);
 
     /// <summary>
     /// Returns the new value of the <c>exclude._name</c> allocation filter: the given slots, plus any names that Quorum did not add.
     /// </summary>
-    public IReadOnlyList<string> FilterOf(SlotSet slots) =>
-        [.. ForeignNames(_filteredNames), .. _goal.NamesOf(slots).SelectMany(Signed)];
+    public IReadOnlyList<string> ExcludedNamesFor(SlotSet slots) =>
+        [.. ForeignNames(_filteredNames), .. _goal.NamesOf(slots).SelectMany(WithOwnerMarker)];
 
     public IEnumerable<ShutdownRecord> RecordsOf(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsNotAmong(slots, SlotNameIn(record)));
@@ -85,22 +85,22 @@ internal sealed class RemovalMarks
         {
             ShutdownRecords = _cluster.ShutdownRecords.RemoveAll(IsOurs),
             VotingExclusions = ExcludedByOthers,
-            StuckSettings = filter.IsEmpty ? settings : settings.Add(Filter + string.Join(',', filter)),
+            StuckSettings = filter.IsEmpty ? settings : settings.Add(FilterPrefix + string.Join(',', filter)),
         };
     }
 
     private static ImmutableArray<string> NamesInFilter(ClusterSnapshot cluster)
     {
         var setting = cluster.StuckSettings.FirstOrDefault(IsFilter);
-        return setting is null ? [] : [.. Exclusions.Items(setting[Filter.Length..])];
+        return setting is null ? [] : [.. Exclusions.Items(setting[FilterPrefix.Length..])];
     }
 
-    private static bool IsFilter(string setting) => setting.StartsWith(Filter, StringComparison.Ordinal);
+    private static bool IsFilter(string setting) => setting.StartsWith(FilterPrefix, StringComparison.Ordinal);
 
     private static string SlotNameIn(ShutdownRecord record) => record.Reason[ReasonPrefix.Length..];
 
     private static ImmutableArray<string> ForeignNames(ImmutableArray<string> names) =>
-        names.IsEmpty ? names : [.. names.Except(OwnNames(names).SelectMany(Signed))];
+        names.IsEmpty ? names : [.. names.Except(OwnNames(names).SelectMany(WithOwnerMarker))];
 
     private bool IsNotAmong(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
 

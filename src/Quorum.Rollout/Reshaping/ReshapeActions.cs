@@ -20,9 +20,9 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
     public DrainPace DrainRate { get; private set; }
 
-    public TimeSpan Waited => world.Clock.Now - _memory.WaitingSince;
+    public TimeSpan TimeWaiting => world.Clock.Now - _memory.WaitingSince;
 
-    public TimeSpan SinceProgress => world.Clock.Now - _memory.LastActionAt;
+    public TimeSpan TimeSinceProgress => world.Clock.Now - _memory.LastActionAt;
 
     /// <summary>
     /// Returns true when the decision repeats the previous action, which means that the action has had no visible effect yet.
@@ -139,7 +139,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
                 // Set the allocation filter before deleting a shutdown record, so that no shard moves back to the slot in between.
                 var slotsToFilter = view.NeedingFilter(slots);
                 if (!slotsToFilter.IsEmpty)
-                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.ExcludedByFilter | slotsToFilter), token);
+                    yield return token => port.SetExcludedNamesAsync(marks.ExcludedNamesFor(marks.ExcludedByFilter | slotsToFilter), token);
                 foreach (var record in marks.RecordsOf(view.WithCopies(slots)))
                     yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(record.NodeId, token);
                 break;
@@ -151,13 +151,13 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
             case ReshapeKind.EndDrain:
                 if (marks.HasFiltersExcept(slots))
-                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.ExcludedByFilter & slots), token);
+                    yield return token => port.SetExcludedNamesAsync(marks.ExcludedNamesFor(marks.ExcludedByFilter & slots), token);
                 foreach (var obsoleteRecord in marks.RecordsExcept(slots & (shape.Leaving | view.ShuttingDown)))
                     yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(obsoleteRecord.NodeId, token);
                 break;
 
             case ReshapeKind.LeaveVoting:
-                yield return token => port.ExcludeFromVotingAsync(RemovalMarks.Signed(shape.Goal.Names(slots)), token);
+                yield return token => port.ExcludeFromVotingAsync(RemovalMarks.WithOwnerMarker(shape.Goal.Names(slots)), token);
                 break;
 
             case ReshapeKind.ClearVotingExclusions:

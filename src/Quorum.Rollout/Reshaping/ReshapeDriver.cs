@@ -99,7 +99,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
                 return CreateResult(RollEnd.Halted, await ExplainStalledDrainAsync(view, decision, cancellation));
             case ReshapeKind.Wait:
                 if (decision.Why is [{ AwaitsWork: true } waitReason]) await _actions.TrackProgressAsync(view, waitReason, cancellation);
-                await PauseAsync(_actions.Waited, cancellation);
+                await PauseAsync(_actions.TimeWaiting, cancellation);
                 return null;
             default:
                 return await ActAsync(view, decision, cancellation);
@@ -114,10 +114,10 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 
         if (_actions.RepeatsLastAction(decision))
         {
-            if (_actions.SinceProgress > policy.ShortBudget)
+            if (_actions.TimeSinceProgress > policy.ShortBudget)
                 return CreateResult(RollEnd.Halted, HaltReason.NoEffect(decision.Explain(view.Shape), policy.ShortBudget));
 
-            await PauseAsync(_actions.SinceProgress, cancellation);
+            await PauseAsync(_actions.TimeSinceProgress, cancellation);
         }
 
         if (decision.Kind is ReshapeKind.Roll or ReshapeKind.Revive or ReshapeKind.ChangeRoles)

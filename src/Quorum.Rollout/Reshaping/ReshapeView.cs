@@ -100,7 +100,7 @@ internal sealed class ReshapeView
         .ThenBy(slot => slot == Cluster.ElectedMaster && LosingVote.Contains(slot))
         .ThenBy(slot => Goal.ZoneOf(slot));
 
-    public SlotSet Next(SlotSet slots) => SlotSet.Of(InOrder(slots).Take(1));
+    public SlotSet FirstInOrder(SlotSet slots) => SlotSet.Of(InOrder(slots).Take(1));
 
     /// <summary>Returns true when the slot loses all its data roles, or the role of a tier that holds shards.</summary>
     public bool MustBeEmptied(int slot)

@@ -30,7 +30,7 @@ internal static class PlacementRules
     {
         if (!view.CanBeRefusedWhole) return null;
 
-        var constrained = Find(view, view.Outdated);
+        var constrained = FindConstrained(view, view.Outdated);
         if (constrained is null) return null;
 
         return new(
@@ -42,7 +42,8 @@ internal static class PlacementRules
     }
 
     /// <summary>Returns true if the index's tier preference and allocation filters allow its shards on the slot.</summary>
-    public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
+    public static bool MayHold(RollView view, ShardView shard, int slot) =>
+        TierSlots(view, shard).Contains(slot) && Admits(view, shard, slot);
 
     public static string ResetAdvice(ConstrainedIndex constrained) => constrained.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
         ? $"check whether an ILM shrink added the setting: GET /{constrained.Index}/_ilm/explain; if a shrink is running, wait for it. "
@@ -51,17 +52,17 @@ internal static class PlacementRules
         : $"change the setting or reset it (if ILM is shrinking the index, let that finish first): {constrained.ResetRequest}";
 
     /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>
-    public static ConstrainedIndex? Find(RollView view, SlotSet restarting) =>
-        Find(view, (shards, excluded) => shards.Any(shard => shard.Placed.Overlaps(excluded & restarting)))
+    public static ConstrainedIndex? FindConstrained(RollView view, SlotSet restarting) =>
+        FindConstrained(view, (shards, excluded) => shards.Any(shard => shard.Placed.Overlaps(excluded & restarting)))
         ?? OverClusterLimit(view, restarting);
 
     /// <summary>Finds an index that lacks copies now, because of its settings.</summary>
     public static ConstrainedIndex? FindUnderReplicated(RollView view) =>
-        Find(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
+        FindConstrained(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
 
-    /// <param name="matters">Selects the indices to check. It receives an index's shards, and the slots that violate the index's allocation
-    /// settings.</param>
-    private static ConstrainedIndex? Find(RollView view, Func<List<ShardView>, SlotSet, bool> matters)
+    /// <param name="isRelevant">Selects the indices to check. It receives an index's shards, and the slots that violate the
+    /// index's allocation settings.</param>
+    private static ConstrainedIndex? FindConstrained(RollView view, Func<List<ShardView>, SlotSet, bool> isRelevant)
     {
         if (!view.Cluster.Shards.Any(HasAllocationConstraints)) return null;
 
@@ -69,10 +70,10 @@ internal static class PlacementRules
         {
             List<ShardView> shards = [.. index];
             var first = shards[0];
-            var tier = InTier(view, first);
+            var tier = TierSlots(view, first);
             var allowedSlots = tier.Where(slot => Admits(view, first, slot));
             var overShardLimit = first.MostPerNode is { } max ? allowedSlots.Where(slot => CopiesOn(shards, slot) > max) : SlotSet.Empty;
-            if (!matters(shards, (view.Goal.All - allowedSlots) | overShardLimit)) continue;
+            if (!isRelevant(shards, (view.Goal.All - allowedSlots) | overShardLimit)) continue;
 
             var constrained = FindTooFewNodes(view, shards, tier, allowedSlots);
             if (constrained is not null && !view.AwaitedByShrinks.ContainsKey(index.Key)) return constrained;
@@ -128,7 +129,7 @@ internal static class PlacementRules
         foreach (var slot in restarting.Where(each => CopiesOn(shards, each) > max))
         {
             var shard = shards.First(each => each.Touches(SlotSet.Of(slot)));
-            var tier = InTier(view, shard).AsEnumerable().ToList();
+            var tier = TierSlots(view, shard).AsEnumerable().ToList();
             var tierCopies = tier.Sum(each => CopiesOn(shards, each));
             var capacity = (long)max * tier.Count;
             if (tierCopies <= capacity) continue;
@@ -143,7 +144,7 @@ internal static class PlacementRules
     }
 
     /// <summary>Returns the slots of the index's tier, which is the first tier in its tier preference that has a node.</summary>
-    private static SlotSet InTier(RollView view, ShardView shard)
+    private static SlotSet TierSlots(RollView view, ShardView shard)
     {
         foreach (var tier in shard.Tiers)
         {

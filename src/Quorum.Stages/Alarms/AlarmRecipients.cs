@@ -23,7 +23,7 @@ internal sealed record AlarmRecipients(IReadOnlyList<string> ConfiguredEmails, I
     /// A warning for each configured email address that is unsubscribed or unconfirmed, and therefore gets no alarms. These warnings have
     /// no date, but are listed with the expiry warnings.
     /// </summary>
-    public IReadOnlyList<ExpiringItem> Expiries => [.. UnreachedEmails.Select(WarningFor)];
+    public IReadOnlyList<ExpiringItem> Warnings => [.. UnreachedEmails.Select(WarningFor)];
 
     private IEnumerable<string> UnreachedEmails => ConfiguredEmails.Except(ConfirmedRecipients, StringComparer.OrdinalIgnoreCase);
 
@@ -40,8 +40,9 @@ internal sealed record AlarmRecipients(IReadOnlyList<string> ConfiguredEmails, I
     private ExpiringItem WarningFor(string address)
     {
         const string confirmHint = "open the link in the mail from AWS Notifications";
-        Remedy subscribe = $"run {Advice.ProvisionInfra}, then {confirmHint}; or remove the address from \"alarmEmails\" in InfraOptions";
-        var remedy = HasSubscription(address) ? confirmHint : subscribe;
+        Remedy subscribeAdvice =
+            $"run {Advice.ProvisionInfra}, then {confirmHint}; or remove the address from \"alarmEmails\" in InfraOptions";
+        var remedy = HasSubscription(address) ? confirmHint : subscribeAdvice;
         return new("alarm-mail", "the email subscription to the alarms", At: null, remedy) { Why = WhyNotReached(address) };
     }
 

@@ -5,7 +5,7 @@ namespace Quorum.Capacity;
 /// <summary>The capacity forecasts that a smoke test produces.</summary>
 internal sealed record CapacityReport(IReadOnlyList<TierCapacity> Tiers)
 {
-    public const string Fact = "room";
+    public const string FactLabel = "room";
 
     public IEnumerable<KeyValuePair<string, string>> Facts => Tiers.Select(FactOf);
 
@@ -25,7 +25,7 @@ internal sealed record CapacityReport(IReadOnlyList<TierCapacity> Tiers)
     }
 
     private static KeyValuePair<string, string> FactOf(TierCapacity tier) =>
-        new(tier.IsUrgent ? StageOutcome.Warning : Fact, string.Join('\n', tier.Lines));
+        new(tier.IsUrgent ? StageOutcome.Warning : FactLabel, string.Join('\n', tier.Lines));
 }
 
 /// <summary>

@@ -7,10 +7,10 @@ namespace Quorum.Capacity;
 /// </summary>
 internal sealed class DiskGrowth
 {
-    public const int Day = 24, MinHours = 2 * Day, Week = 7 * Day;
+    public const int DayHours = 24, MinHours = 2 * DayHours, WeekHours = 7 * DayHours;
 
     /// <summary>How many hours of disk usage to read. This is enough to see a weekly pattern twice.</summary>
-    public const int HistoryHours = 2 * Week + Day;
+    public const int HistoryHours = 2 * WeekHours + DayHours;
 
     /// <summary>
     /// A change in disk usage counts as a one-off jump if it differs from the typical change by more than this many median absolute
@@ -32,7 +32,7 @@ internal sealed class DiskGrowth
         var rises = CycleDeltas(_cycleHours, WindowHours(_cycleHours));
         var meanRise = rises.Average();
         var rise = RisePerCycle(rises, meanRise);
-        BytesPerDay = rise / _cycleHours * Day;
+        BytesPerDay = rise / _cycleHours * DayHours;
         MayShrinkAgain = meanRise < rise / 2;
     }
 
@@ -50,11 +50,11 @@ internal sealed class DiskGrowth
     public static DiskGrowth? Fit(double[] hourlyBytes)
     {
         double[] history = [.. hourlyBytes.TakeLast(HistoryHours).SkipWhile(double.IsNaN)];
-        var hasEnoughData = KnownHours(history) >= MinHours && CycleDeltas(history, Day, Week).Length >= Day / 2;
+        var hasEnoughData = KnownHours(history) >= MinHours && CycleDeltas(history, DayHours, WeekHours).Length >= DayHours / 2;
         return hasEnoughData ? new(history) : null;
     }
 
-    public static int KnownHours(double[] hourlyBytes) => hourlyBytes.TakeLast(Week).Count(double.IsFinite);
+    public static int KnownHours(double[] hourlyBytes) => hourlyBytes.TakeLast(WeekHours).Count(double.IsFinite);
 
     /// <summary>
     /// Returns the days until disk usage first reaches the limit. The forecast assumes that the recent usage pattern, such as a daily peak,
@@ -71,7 +71,7 @@ internal sealed class DiskGrowth
         double[] previousCycle = [.. CycleUsage(1).Select(hour => hour.Bytes + hour.DaysAgo * BytesPerDay)];
         var peakCap = previousCycle.Length == 0 ? double.PositiveInfinity : usedBytes + previousCycle.Max() - previousCycle.Min();
 
-        var cycleDays = (double)_cycleHours / Day;
+        var cycleDays = (double)_cycleHours / DayHours;
         var lastCycle = CycleUsage(0).Append((DaysAgo: 0, Bytes: usedBytes));
         return lastCycle.Min(hour => DaysUntilRepeatReachesLimit(hour.DaysAgo, hour.Bytes));
 
@@ -125,7 +125,7 @@ internal sealed class DiskGrowth
         .Skip(cyclesAgo * _cycleHours)
         .Where(hour => double.IsFinite(hour.Bytes))
         .DistinctBy(hour => hour.Ago % _cycleHours)
-        .Select(hour => ((double)hour.Ago / Day, hour.Bytes));
+        .Select(hour => ((double)hour.Ago / DayHours, hour.Bytes));
 
     /// <summary>
     /// Returns the period, in hours, with which disk usage repeats. The default is a day. A longer period is chosen only if it fits the
@@ -133,24 +133,24 @@ internal sealed class DiskGrowth
     /// </summary>
     private int FindCycle()
     {
-        var candidateCycles = Enumerable.Range(Day + 1, Week - Day)
-            .Where(cycle => 2 * cycle + Day <= _hourlyBytes.Length)
+        var candidateCycles = Enumerable.Range(DayHours + 1, WeekHours - DayHours)
+            .Where(cycle => 2 * cycle + DayHours <= _hourlyBytes.Length)
             .Select(cycle => (Cycle: cycle, Spread: SpreadRelativeToDaily(cycle)))
             .Where(each => each.Spread < 0.5)
             .ToList();
-        return candidateCycles.Count == 0 ? Day : candidateCycles.MinBy(each => each.Spread).Cycle;
+        return candidateCycles.Count == 0 ? DayHours : candidateCycles.MinBy(each => each.Spread).Cycle;
     }
 
     private double SpreadRelativeToDaily(int cycle)
     {
         var window = WindowHours(cycle);
-        return Spread(cycle, window) / Spread(Day, window, ignoredOutliers: Day);
+        return Spread(cycle, window) / Spread(DayHours, window, ignoredOutliers: DayHours);
     }
 
     /// <summary>
     /// Returns how many hours to analyse: a week, or longer if needed to distinguish a repeating pattern from a one-off jump.
     /// </summary>
-    private static int WindowHours(int cycle) => Math.Max(Week, 2 * cycle + Day);
+    private static int WindowHours(int cycle) => Math.Max(WeekHours, 2 * cycle + DayHours);
 
     /// <param name="ignoredOutliers">The number of outliers to ignore.</param>
     /// <returns>NaN when too much data is missing.</returns>
@@ -172,7 +172,7 @@ internal sealed class DiskGrowth
     /// </summary>
     private double RiseOfPeaks()
     {
-        double[] week = [.. _hourlyBytes.TakeLast(Week).Where(double.IsFinite)];
+        double[] week = [.. _hourlyBytes.TakeLast(WeekHours).Where(double.IsFinite)];
         var half = week.Length / 2;
         return (week[half..].Max() - week[..half].Max()) / half * _cycleHours;
     }

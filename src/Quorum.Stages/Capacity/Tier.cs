@@ -8,13 +8,13 @@ namespace Quorum.Capacity;
 /// <param name="Disks">The disks of the tier's slots. A slot is listed until its removal is complete.</param>
 /// <param name="RemovedSlots">Slots whose removal is complete. Their past disk usage is needed to calculate the growth rate.</param>
 internal sealed record Tier(
-    string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> RemovedSlots, DiskWatermark Low)
+    string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> RemovedSlots, DiskWatermark LowWatermark)
 {
     /// <summary>
     /// The data tier roles whose disk usage is forecast. Frozen is omitted, because its disk is only a cache. Hot is first, so that the
     /// report labels nodes that are both hot and content as "hot".
     /// </summary>
-    private static readonly string[] Roles =
+    private static readonly string[] ForecastRoles =
         [.. NodeRole.Tiers.Except([NodeRole.Frozen]).OrderBy(role => role != NodeRole.Hot)];
 
     public IEnumerable<string> Slots => Disks.Select(disk => disk.Slot.Name).Concat(RemovedSlots);
@@ -24,20 +24,20 @@ internal sealed record Tier(
     public double Size => RemainingDisks.Sum(disk => disk.Size);
 
     /// <summary>The bytes in use at which every node is at its low watermark.</summary>
-    public double Limit => RemainingDisks.Sum(WatermarkBytesOf);
+    public double WatermarkBytes => RemainingDisks.Sum(WatermarkBytesOf);
 
     /// <summary>
     /// The capacity that remains for rebuilding replicas after the largest zone is lost. Null with two zones or fewer, because zone
     /// awareness then prevents the replicas from being rebuilt.
     /// </summary>
-    public double? LimitWithoutAZone
+    public double? BytesAfterZoneLoss
     {
         get
         {
             var zones = RemainingDisks.GroupBy(disk => disk.Slot.Zone, WatermarkBytesOf).ToList();
             if (zones.Count <= 2) return null;
 
-            return Limit - zones.Max(zone => zone.Sum());
+            return WatermarkBytes - zones.Max(zone => zone.Sum());
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed record Tier(
                     where node.DiskUsedPercent is not null
                     let size = node.DiskTotalBytes!.Value
                     select new SlotDisk(slot, size, size - node.DiskAvailableBytes!.Value);
-        var tiers = Roles.Select(role => OfRole(role, infra, disks, lowWatermark)).OfType<Tier>();
+        var tiers = ForecastRoles.Select(role => OfRole(role, infra, disks, lowWatermark)).OfType<Tier>();
 
         // If two data tiers, such as hot and content, consist of exactly the same slots, report only the first.
         return [.. tiers.DistinctBy(tier => string.Join(' ', tier.RemainingDisks.Select(disk => disk.Slot.Name)))];
@@ -104,7 +104,7 @@ internal sealed record Tier(
 
     private static bool IsInTier(SlotOutputs slot, string role) => NodeRole.IsInTier(slot.Roles, role);
 
-    private double WatermarkBytesOf(SlotDisk disk) => disk.Size * Low.ShareOn(new(disk.Slot.Name, (long)disk.Size));
+    private double WatermarkBytesOf(SlotDisk disk) => disk.Size * LowWatermark.ShareOn(new(disk.Slot.Name, (long)disk.Size));
 }
 
 /// <summary>A slot's disk in bytes, as its node reports it.</summary>

@@ -39,29 +39,30 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
     public static TierForecast From(Tier tier, double[] hourlyUsage)
     {
         var count = DiskGrowth.KnownHours(hourlyUsage);
-        var known = count == 0 ? "none" : $"only {Words.Count(count, "hour")}";
-        return new(tier, DiskGrowth.Fit(hourlyUsage), $"2 days of metrics are needed, but CloudWatch has {known} from the last week");
+        var knownHoursText = count == 0 ? "none" : $"only {Words.Count(count, "hour")}";
+        return new(
+            tier, DiskGrowth.Fit(hourlyUsage), $"2 days of metrics are needed, but CloudWatch has {knownHoursText} from the last week");
     }
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>
     /// <param name="describeCost">Returns the cost of a number of additional GiB, as text.</param>
     public TierCapacity ToReport(bool hasGroups, Func<int, string> describeCost)
     {
-        var days = DaysUntil(Tier.Limit);
-        var daysWithoutAZone = Tier.LimitWithoutAZone is { } limit ? DaysUntil(limit) : null;
+        var days = DaysUntil(Tier.WatermarkBytes);
+        var daysWithoutAZone = Tier.BytesAfterZoneLoss is { } limit ? DaysUntil(limit) : null;
 
         List<string> lines = [$"{Tier.Name} tier disks: {Percent(Tier.Used):0} % used{DescribeForecast(days)}"];
-        if (IsNearLimit(Tier)) lines.Add($"  → {Change(hasGroups, describeCost)}");
+        if (IsNearLimit(Tier)) lines.Add($"  → {Recommendation(hasGroups, describeCost)}");
         if (daysWithoutAZone <= DaysPerYear)
         {
-            var maxUsedPercent = Percent(Tier.LimitWithoutAZone!.Value);
+            var maxUsedPercent = Percent(Tier.BytesAfterZoneLoss!.Value);
             var when = DescribeDays(daysWithoutAZone);
             var verb = daysWithoutAZone == 0 ? "are" : "are expected to be";
             lines.Add($"{Tier.Name}:{when} the disks {verb} too full to rebuild the shards if a zone fails "
                 + $"(that needs usage below {maxUsedPercent:0} %)");
         }
 
-        var isUrgent = ReachesLimitWithin(UrgentDays, Tier.Limit);
+        var isUrgent = ReachesLimitWithin(UrgentDays, Tier.WatermarkBytes);
         return new(Tier.Name, days, daysWithoutAZone, isUrgent, lines) { IsKnown = Growth is not null };
     }
 
@@ -83,7 +84,7 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
         return $", +{Percent(Growth.BytesPerDay):0.0} % a day; reaches the low watermark{DescribeDays(days)}";
     }
 
-    private string Change(bool hasGroups, Func<int, string> describeCost)
+    private string Recommendation(bool hasGroups, Func<int, string> describeCost)
     {
         var group = Tier.MainGroup;
         var groupText = hasGroups ? $" for the group {group.Key}" : "";
@@ -99,7 +100,8 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
     }
 
     private bool IsNearLimit(Tier tier) =>
-        ReachesLimitWithin(AdviceHorizonDays, tier.Limit) || (tier.LimitWithoutAZone is { } limit && ReachesLimitWithin(UrgentDays, limit));
+        ReachesLimitWithin(AdviceHorizonDays, tier.WatermarkBytes)
+        || (tier.BytesAfterZoneLoss is { } limit && ReachesLimitWithin(UrgentDays, limit));
 
     private bool ReachesLimitWithin(int days, double limit)
     {

@@ -10,7 +10,7 @@ namespace Quorum.Certificates;
 /// <param name="Https">The validity period of the team's HTTPS certificate on port 9200, or null if the node has none.</param>
 internal sealed record SlotCertificates(string Slot, DateTimeOffset ExpiresAt, CertificateValidity? Https)
 {
-    public DateTimeOffset? Started { get; init; }
+    public DateTimeOffset? StartedAt { get; init; }
 
     /// <summary>True if a CA rotation is installing new node certificates, and this slot still has its old certificate.</summary>
     public bool HasFormerGeneration { get; init; }
@@ -19,7 +19,7 @@ internal sealed record SlotCertificates(string Slot, DateTimeOffset ExpiresAt, C
 /// <summary>Reports when the cluster's certificates expire and what a deployment must renew. It changes nothing.</summary>
 /// <param name="Slots">The slots that have a service.</param>
 internal sealed record CertificateDates(
-    DateTimeOffset Now, TlsState State, SigningDates Signed, CertificateValidity Ca, IReadOnlyList<SlotCertificates> Slots)
+    DateTimeOffset Now, TlsState State, SigningDates Signing, CertificateValidity Ca, IReadOnlyList<SlotCertificates> Slots)
 {
     /// <summary>Every certificate is renewed in the last third of its validity period.</summary>
     public const int RenewalDivisor = 3;
@@ -34,16 +34,16 @@ internal sealed record CertificateDates(
     /// The dates of the old node certificates while a CA rotation installs new ones, and otherwise null. A slot that is rolled back uses
     /// its old certificate again.
     /// </summary>
-    public SigningDates? FormerSigned { get; init; }
+    public SigningDates? FormerSigning { get; init; }
 
     public int Generation => State.Certificates;
 
     public int FormerGeneration => Generation - 1;
 
     /// <summary>The earliest expiry of any certificate that a node uses now, or could load during a roll or a rollback.</summary>
-    public DateTimeOffset FirstExpiry => new[] { NodesExpiry, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
+    public DateTimeOffset FirstExpiry => new[] { NodesExpiry, Https?.Ends, FormerSigning?.Ends }.Min()!.Value;
 
-    public DateTimeOffset NodesExpiry => Slots.Select(slot => slot.ExpiresAt).Append(Signed.Ends).Min();
+    public DateTimeOffset NodesExpiry => Slots.Select(slot => slot.ExpiresAt).Append(Signing.Ends).Min();
 
     public DateTimeOffset NodesDueFrom => NodesExpiry - (CertificateAuthority.NodeValidity / RenewalDivisor);
 
@@ -56,7 +56,7 @@ internal sealed record CertificateDates(
     public bool IsCaDue => CaDueFrom <= Now;
 
     /// <summary>The certificates in SSM are old enough to be signed again before a roll.</summary>
-    public bool AreStale => Signed.Ends < Now + CertificateAuthority.NodeValidity - MinRenewalAge;
+    public bool MayRenewEarly => Signing.Ends < Now + CertificateAuthority.NodeValidity - MinRenewalAge;
 
     public bool HasHttpsExpired => Https?.Ends <= Now;
 
@@ -82,7 +82,7 @@ internal sealed record CertificateDates(
     /// The timestamp that the next deployment puts on the task definitions as a label. It changes when the certificates are due for
     /// renewal, which makes every slot restart and load its new certificate.
     /// </summary>
-    public string? NextRenewal => AreNodesDue ? Label(AreStale ? Now : Signed.At) : State.Renewal;
+    public string? NextRenewalLabel => AreNodesDue ? Label(MayRenewEarly ? Now : Signing.At) : State.Renewal;
 
     public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / RenewalDivisor);
 
@@ -90,10 +90,10 @@ internal sealed record CertificateDates(
     public TlsState StateWithDatesOf(CertificateValidity stored, int generation)
     {
         var isPrevious = generation == FormerGeneration;
-        var taskStartTimes = Slots.Where(slot => slot.HasFormerGeneration == isPrevious).Select(slot => slot.Started).ToList();
+        var taskStartTimes = Slots.Where(slot => slot.HasFormerGeneration == isPrevious).Select(slot => slot.StartedAt).ToList();
         return isPrevious
-            ? State with { FormerSigned = FormerSigned!.AfterRenewal(stored, taskStartTimes) }
-            : State with { Signed = Signed.AfterRenewal(stored, taskStartTimes) };
+            ? State with { FormerSigned = FormerSigning!.AfterRenewal(stored, taskStartTimes) }
+            : State with { Signed = Signing.AfterRenewal(stored, taskStartTimes) };
     }
 
     /// <summary>Returns the lines that describe certificate renewals in a plan.</summary>
@@ -106,7 +106,7 @@ internal sealed record CertificateDates(
 
         if (AreNodesDue)
             yield return $"renew the nodes' certificates, which expire on {ExpiringItem.FormatDate(NodesExpiry)}; the CA stays the same";
-        else if (restartsSlots && AreStale)
+        else if (restartsSlots && MayRenewEarly)
             yield return "the slots that restart also get renewed certificates from the same CA";
     }
 

@@ -31,7 +31,7 @@ internal sealed class CertificateReader(
         var signingDates = state.Signed ?? SigningDates.FromCa(ca);
         var formerSigningDates = state.Step == RotationStep.Certificates ? state.FormerSigned ?? SigningDates.FromCa(cas[0]) : null;
 
-        var goal = site.Present;
+        var goal = site.PresentGoal;
         ecs ??= await AwsFailures.Explain(
             "The slots' tasks could not be read", "ecs:Describe*, ecs:List*",
             async () => await site.Ecs.ReadAsync(goal, cancellation));
@@ -45,10 +45,10 @@ internal sealed class CertificateReader(
             var isPrevious = formerSigningDates is not null && await HasPreviousGenerationAsync(state, slot.Name, revision, cancellation);
             var started = service.Task?.StartedAt;
             var expires = (isPrevious ? formerSigningDates! : signingDates).ExpiryFor(started);
-            slots.Add(new(slot.Name, expires, https) { Started = started, HasFormerGeneration = isPrevious });
+            slots.Add(new(slot.Name, expires, https) { StartedAt = started, HasFormerGeneration = isPrevious });
         }
 
-        return new(clock.Now, state, signingDates, ca, slots) { FormerSigned = formerSigningDates, HttpsReadError = readError };
+        return new(clock.Now, state, signingDates, ca, slots) { FormerSigning = formerSigningDates, HttpsReadError = readError };
 
         async Task<CertificateValidity?> HttpsOrNullAsync(string revision)
         {

@@ -35,8 +35,8 @@ internal sealed class CertificateRenewal(
     {
         if (await reader.ReadAsync(cancellation) is not { } dates) return null;
 
-        dates = await CorrectAsync(dates, dates.Generation, dates.Signed, cancellation);
-        return dates.FormerSigned is { } previous ? await CorrectAsync(dates, dates.FormerGeneration, previous, cancellation) : dates;
+        dates = await CorrectAsync(dates, dates.Generation, dates.Signing, cancellation);
+        return dates.FormerSigning is { } previous ? await CorrectAsync(dates, dates.FormerGeneration, previous, cancellation) : dates;
     }
 
     /// <exception cref="StageException">A certificate has expired, so no roll can succeed.</exception>
@@ -68,9 +68,9 @@ internal sealed class CertificateRenewal(
 
         if (dates.AreNodesDue)
         {
-            if (dates.AreStale) dates = await SignAsync(dates, cancellation);
-            await SaveAsync(dates, dates.State with { Renewal = dates.NextRenewal }, cancellation);
-            renewalSummaries.Add($"the nodes' certificates are now valid until {ExpiringItem.FormatDate(dates.Signed.Ends)}");
+            if (dates.MayRenewEarly) dates = await SignAsync(dates, cancellation);
+            await SaveAsync(dates, dates.State with { Renewal = dates.NextRenewalLabel }, cancellation);
+            renewalSummaries.Add($"the nodes' certificates are now valid until {ExpiringItem.FormatDate(dates.Signing.Ends)}");
         }
 
         return new(renewalSummaries);
@@ -83,7 +83,8 @@ internal sealed class CertificateRenewal(
         try
         {
             if (await reader.ReadAsync(cancellation) is not { } dates) return null;
-            if (dates.AreStale && await material.HasCaKeyAsync(dates.State, cancellation)) dates = await SignAsync(dates, cancellation);
+            if (dates.MayRenewEarly && await material.HasCaKeyAsync(dates.State, cancellation))
+                dates = await SignAsync(dates, cancellation);
 
             return await ReissuePreviousAsync(dates, cancellation);
         }
@@ -101,7 +102,7 @@ internal sealed class CertificateRenewal(
     private async Task<CertificateDates> CorrectAsync(
         CertificateDates dates, int generation, SigningDates recorded, CancellationToken cancellation)
     {
-        var stored = await material.LifeAsync(generation, cancellation);
+        var stored = await material.ReadValidityAsync(generation, cancellation);
         if (stored is null || (stored.Ends - recorded.Ends).Duration() < ExpiryTolerance) return dates;
 
         return await SaveAsync(dates, dates.StateWithDatesOf(stored, generation), cancellation);
@@ -113,10 +114,10 @@ internal sealed class CertificateRenewal(
     /// </summary>
     private async Task<CertificateDates> ReissueCurrentAsync(CertificateDates dates, CancellationToken cancellation)
     {
-        if (!dates.AreStale && !dates.IsCaDue) return dates;
+        if (!dates.MayRenewEarly && !dates.IsCaDue) return dates;
 
         var hasKey = await material.HasCaKeyAsync(dates.State, cancellation);
-        if (!hasKey && dates.Signed.Ends > dates.Now) return dates;
+        if (!hasKey && dates.Signing.Ends > dates.Now) return dates;
 
         var hasNextCa = dates.State.Step == RotationStep.Trust && await store.ReadAsync(names.NextCa, cancellation) is not null;
         if (!hasKey && !hasNextCa)
@@ -139,7 +140,7 @@ internal sealed class CertificateRenewal(
     /// switched to the new certificates yet, and by slots that are rolled back.
     /// </summary>
     private async Task<CertificateDates> ReissuePreviousAsync(CertificateDates dates, CancellationToken cancellation) =>
-        dates.FormerSigned?.Ends <= dates.Now ? await ReissueWithNextCaAsync(dates, dates.FormerGeneration, cancellation) : dates;
+        dates.FormerSigning?.Ends <= dates.Now ? await ReissueWithNextCaAsync(dates, dates.FormerGeneration, cancellation) : dates;
 
     private async Task<CertificateDates> ReissueWithNextCaAsync(CertificateDates dates, int generation, CancellationToken cancellation)
     {

@@ -23,7 +23,8 @@ public sealed class CertificateRotation(
     public bool ClientsRestarted { get; init; }
 
     /// <summary>Returns the slots that ECS shows with other certificates or CAs than those of the given state.</summary>
-    internal Func<TlsState, CancellationToken, Task<List<string>>> SlotsBehind { get; init; } = (_, _) => Task.FromResult<List<string>>([]);
+    internal Func<TlsState, CancellationToken, Task<List<string>>> FindOutdatedSlots { get; init; } =
+        (_, _) => Task.FromResult<List<string>>([]);
 
     /// <returns>When the new certificates expire; null when the rotation waits for the clients.</returns>
     public async Task<DateTimeOffset?> RunAsync(CancellationToken cancellation)
@@ -46,7 +47,7 @@ public sealed class CertificateRotation(
         {
             state = await RollAsync(state, "roll 2 of 3: giving every slot its new certificate", cancellation);
             await rescue.DeletePreviousPasswordAsync(state, cancellation);
-            state = await DropOldAsync(state, cancellation);
+            state = await DropOldCaAsync(state, cancellation);
         }
         state = await RollAsync(state, "roll 3 of 3: removing the old CA from every slot", cancellation);
         await SaveAsync(state with { Step = null }, cancellation);
@@ -58,10 +59,10 @@ public sealed class CertificateRotation(
     private async Task<TlsState> RollAsync(TlsState state, string what, CancellationToken cancellation)
     {
         await roll(what, cancellation);
-        if (await SlotsBehind(state, cancellation) is [_, ..] missed)
+        if (await FindOutdatedSlots(state, cancellation) is [_, ..] outdated)
         {
-            await roll($"{what} (once more, for {Words.List(missed)})", cancellation);
-            if (await SlotsBehind(state, cancellation) is [_, ..] behind) throw Halted(what, behind);
+            await roll($"{what} (once more, for {Words.List(outdated)})", cancellation);
+            if (await FindOutdatedSlots(state, cancellation) is [_, ..] behind) throw HaltedError(what, behind);
         }
 
         return (await material.StateAsync(cancellation))!;
@@ -69,31 +70,31 @@ public sealed class CertificateRotation(
 
     private async Task<TlsState> TrustBothAsync(TlsState state, CancellationToken cancellation)
     {
-        using (var made = CertificateAuthority.Create(infra.ClusterName, clock.Now))
-            await store.WriteSecretAsync(names.NextCa, made.ToPem(), overwrite: false, cancellation);
-        using var next = await NextAsync(cancellation) ?? throw Gone();
+        using (var newCa = CertificateAuthority.Create(infra.ClusterName, clock.Now))
+            await store.WriteSecretAsync(names.NextCa, newCa.ToPem(), overwrite: false, cancellation);
+        using var next = await ReadNextCaAsync(cancellation) ?? throw MissingCaError();
         var trusted = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
-        if (trusted.WithClusterCa(next.CertificatePem) is var both && both != trusted)
-            await store.WriteAsync(names.TrustedCas, both.ToText(), overwrite: true, cancellation);
+        if (trusted.WithClusterCa(next.CertificatePem) is var withBothCas && withBothCas != trusted)
+            await store.WriteAsync(names.TrustedCas, withBothCas.ToText(), overwrite: true, cancellation);
         return await SaveAsync(state with { Trust = state.Trust + 1, Step = RotationStep.Trust }, cancellation);
     }
 
     private async Task<TlsState> IssueAsync(TlsState state, CancellationToken cancellation)
     {
-        using var next = await NextAsync(cancellation) ?? throw Gone();
-        var there = await store.NamesAsync(names.Tls, cancellation);
-        foreach (var slot in infra.Slots) await material.IssueAsync(next, state.Certificates + 1, slot, there, cancellation);
+        using var next = await ReadNextCaAsync(cancellation) ?? throw MissingCaError();
+        var existingNames = await store.NamesAsync(names.Tls, cancellation);
+        foreach (var slot in infra.Slots) await material.IssueAsync(next, state.Certificates + 1, slot, existingNames, cancellation);
 
-        var life = await material.LifeAsync(state.Certificates + 1, cancellation);
+        var life = await material.ReadValidityAsync(state.Certificates + 1, cancellation);
         state = state with { Signed = SigningDates.Of(life!), FormerSigned = state.Signed, FormerCaEnds = null };
         return await SaveAsync(state with { Certificates = state.Certificates + 1, Step = RotationStep.Certificates }, cancellation);
     }
 
-    private async Task<TlsState> DropOldAsync(TlsState state, CancellationToken cancellation)
+    private async Task<TlsState> DropOldCaAsync(TlsState state, CancellationToken cancellation)
     {
         // Move the new CA from its temporary SSM parameter to the permanent one. If the temporary parameter is gone, an earlier run has
         // already done this.
-        using (var next = await NextAsync(cancellation))
+        using (var next = await ReadNextCaAsync(cancellation))
         {
             if (next is not null)
             {
@@ -104,14 +105,15 @@ public sealed class CertificateRotation(
                 await store.DeleteAsync(names.NextCa, cancellation);
             }
         }
-        List<string> kept = [names.TlsState, $"{names.Tls}/{state.Certificates}/"];
-        if (state.Https is not null) kept.Add(names.Https(state.Https));
+        List<string> keptPrefixes = [names.TlsState, $"{names.Tls}/{state.Certificates}/"];
+        if (state.Https is not null) keptPrefixes.Add(names.Https(state.Https));
         foreach (var name in await store.NamesAsync(names.Tls, cancellation))
-            if (!kept.Exists(start => name.StartsWith(start, StringComparison.Ordinal))) await store.DeleteAsync(name, cancellation);
+            if (!keptPrefixes.Exists(start => name.StartsWith(start, StringComparison.Ordinal)))
+                await store.DeleteAsync(name, cancellation);
         return await SaveAsync(state with { Step = RotationStep.Distrust, FormerSigned = null }, cancellation);
     }
 
-    private async Task<CertificateAuthority?> NextAsync(CancellationToken cancellation) =>
+    private async Task<CertificateAuthority?> ReadNextCaAsync(CancellationToken cancellation) =>
         await store.ReadAsync(names.NextCa, cancellation) is { } pem ? CertificateAuthority.Read(pem, names.NextCa) : null;
 
     private async Task<TlsState> SaveAsync(TlsState state, CancellationToken cancellation)
@@ -120,13 +122,13 @@ public sealed class CertificateRotation(
         return state;
     }
 
-    private static StageException Halted(string what, List<string> slots) => new(
+    private static StageException HaltedError(string what, List<string> slots) => new(
         $"The rotation has halted after two attempts at {what}. "
             + $"ECS still shows the previous certificates or CAs for {Words.List(slots)}.",
         $"make sure that nothing else changes these slots' ECS services, then run {Advice.RotateSecrets}\n"
             + $"to see the state of each slot, run {Advice.Status}");
 
-    private StageException Gone() =>
+    private StageException MissingCaError() =>
         new(
             $"A certificate rotation is in progress, but its new CA is missing from the SSM parameter {names.NextCa}.",
             $"remove only the key \"step\" from the JSON in {names.TlsState}, then start over "

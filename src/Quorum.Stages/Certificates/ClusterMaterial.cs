@@ -19,20 +19,20 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     {
         var created = new List<string>();
         var state = await StateAsync(cancellation);
-        var there = await store.NamesAsync(names.Path, cancellation);
-        if (!there.Contains(names.ElasticPassword) && await CreateElasticPasswordAsync(state, cancellation))
+        var existingNames = await store.NamesAsync(names.Path, cancellation);
+        if (!existingNames.Contains(names.ElasticPassword) && await CreateElasticPasswordAsync(state, cancellation))
             created.Add(names.ElasticPassword);
-        created.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, there, cancellation));
-        created.AddRange(await new RescueLogin(store, names).EnsureAsync(state ?? TlsState.First, there, cancellation));
+        created.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, existingNames, cancellation));
+        created.AddRange(await new RescueLogin(store, names).EnsureAsync(state ?? TlsState.First, existingNames, cancellation));
         var generation = (state ?? TlsState.First).Certificates;
-        var slots = WithoutCertificate(generation, there);
-        if (slots.Count > 0 || !there.Contains(names.TrustedCas))
+        var slots = WithoutCertificate(generation, existingNames);
+        if (slots.Count > 0 || !existingNames.Contains(names.TrustedCas))
         {
             // Reuse the CA if slots already have certificates. No node would trust a new CA without a rotation.
-            using var ca = await CaAsync(state, created, cancellation);
-            if (!there.Contains(names.TrustedCas) && await TrustAsync(ca, state, cancellation))
+            using var ca = await GetOrCreateCaAsync(state, created, cancellation);
+            if (!existingNames.Contains(names.TrustedCas) && await PublishCasAsync(ca, state, cancellation))
                 created.Add(names.TrustedCas);
-            foreach (var slot in slots) await IssueAsync(ca, generation, slot, there, cancellation);
+            foreach (var slot in slots) await IssueAsync(ca, generation, slot, existingNames, cancellation);
             created.AddRange(slots.Select(slot => names.Certificate(generation, slot.Name)));
         }
         if (state is null && await store.WriteAsync(names.TlsState, TlsState.First.ToText(), overwrite: false, cancellation))
@@ -74,20 +74,20 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         CertificateAuthority ca, int generation, SlotOutputs slot, IReadOnlySet<string> there, CancellationToken cancellation)
     {
         var keyName = names.Key(generation, slot.Name);
-        var certificateIsThere = there.Contains(names.Certificate(generation, slot.Name));
-        if (certificateIsThere && there.Contains(keyName)) return;
+        var hasCertificate = there.Contains(names.Certificate(generation, slot.Name));
+        if (hasCertificate && there.Contains(keyName)) return;
         // Store the key first, so that SSM never has a certificate without its key. An existing key is reused, never replaced.
         var identity = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), clock.Now);
         if (!await store.WriteSecretAsync(keyName, identity.KeyPem, overwrite: false, cancellation))
             identity = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), clock.Now, await store.ReadAsync(keyName, cancellation));
         await store.WriteSecretAsync(
-            names.Certificate(generation, slot.Name), identity.CertificatePem, overwrite: certificateIsThere, cancellation);
+            names.Certificate(generation, slot.Name), identity.CertificatePem, overwrite: hasCertificate, cancellation);
     }
 
     /// <summary>
     /// Returns the validity period of the slot certificate that expires first, or null if the slots have no certificates.
     /// </summary>
-    internal async Task<CertificateValidity?> LifeAsync(int generation, CancellationToken cancellation)
+    internal async Task<CertificateValidity?> ReadValidityAsync(int generation, CancellationToken cancellation)
     {
         var pems = await ConcurrentReads.ReadAsync(
             infra.Slots, slot => store.ReadAsync(names.Certificate(generation, slot.Name), cancellation), cancellation);
@@ -96,23 +96,23 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
 
     /// <summary>Returns whether the CA's key is in SSM. The manual allows users to delete it.</summary>
     internal async Task<bool> HasCaKeyAsync(TlsState state, CancellationToken cancellation) =>
-        (await SignerAsync(state, cancellation)).Pem is not null;
+        (await ReadSigningCaAsync(state, cancellation)).Pem is not null;
 
     /// <summary>Replaces each slot's certificate with a new certificate for the same key.</summary>
     internal async Task<CertificateValidity> SignAgainAsync(TlsState state, CancellationToken cancellation)
     {
         await RequireCertificatesAsync(cancellation);
-        using var ca = await CaAsync(state, created: [], cancellation);
+        using var ca = await GetOrCreateCaAsync(state, created: [], cancellation);
         var now = clock.Now;
-        var signed = "";
+        var certificatePem = "";
         foreach (var slot in infra.Slots)
         {
             var key = await store.ReadAsync(names.Key(state.Certificates, slot.Name), cancellation);
-            signed = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now, key).CertificatePem;
-            await store.WriteSecretAsync(names.Certificate(state.Certificates, slot.Name), signed, overwrite: true, cancellation);
+            certificatePem = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now, key).CertificatePem;
+            await store.WriteSecretAsync(names.Certificate(state.Certificates, slot.Name), certificatePem, overwrite: true, cancellation);
         }
 
-        return CertificateValidity.ShortestOf(signed);
+        return CertificateValidity.ShortestOf(certificatePem);
     }
 
     /// <summary>
@@ -128,16 +128,16 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
 
         using var ca = CertificateAuthority.Read(pem, name);
         var now = clock.Now;
-        var signed = "";
+        var certificatePem = "";
         foreach (var slot in infra.Slots)
         {
             // Write the certificate last, because a later run uses its expiry date to decide whether the replacement is complete.
-            (signed, var key) = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now);
+            (certificatePem, var key) = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now);
             await store.WriteSecretAsync(names.Key(generation, slot.Name), key, overwrite: true, cancellation);
-            await store.WriteSecretAsync(names.Certificate(generation, slot.Name), signed, overwrite: true, cancellation);
+            await store.WriteSecretAsync(names.Certificate(generation, slot.Name), certificatePem, overwrite: true, cancellation);
         }
 
-        return CertificateValidity.ShortestOf(signed);
+        return CertificateValidity.ShortestOf(certificatePem);
     }
 
     /// <summary>
@@ -158,11 +158,11 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     }
 
     /// <summary>Publishes the trusted CAs. During a rotation, both the old and the new CA are included.</summary>
-    private async Task<bool> TrustAsync(CertificateAuthority signer, TlsState? state, CancellationToken cancellation)
+    private async Task<bool> PublishCasAsync(CertificateAuthority signer, TlsState? state, CancellationToken cancellation)
     {
         var bundle = new TrustBundle(signer.CertificatePem, "");
-        string[] others = state?.Step is null ? [] : [names.CurrentCa, names.NextCa];
-        foreach (var name in others)
+        string[] rotationCaNames = state?.Step is null ? [] : [names.CurrentCa, names.NextCa];
+        foreach (var name in rotationCaNames)
         {
             var pem = await store.ReadAsync(name, cancellation);
             if (pem is null) continue;
@@ -177,11 +177,12 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return await store.WriteAsync(names.TrustedCas, bundle.ToText(), overwrite: false, cancellation);
     }
 
-    private List<SlotOutputs> WithoutCertificate(int generation, IReadOnlySet<string> there) =>
-        [.. infra.Slots.Where(slot => !there.IsSupersetOf([names.Certificate(generation, slot.Name), names.Key(generation, slot.Name)]))];
+    private List<SlotOutputs> WithoutCertificate(int generation, IReadOnlySet<string> existingNames) =>
+        [.. infra.Slots.Where(slot =>
+            !existingNames.IsSupersetOf([names.Certificate(generation, slot.Name), names.Key(generation, slot.Name)]))];
 
     // While a CA rotation installs the new node certificates, sign with the rotation's new CA.
-    private Task<(string Name, string? Pem)> SignerAsync(TlsState? state, CancellationToken cancellation) =>
+    private Task<(string Name, string? Pem)> ReadSigningCaAsync(TlsState? state, CancellationToken cancellation) =>
         ReadCaAsync(prefersNext: state?.Step == RotationStep.Certificates, cancellation);
 
     private async Task<(string Name, string? Pem)> ReadCaAsync(bool prefersNext, CancellationToken cancellation)
@@ -191,9 +192,9 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return (names.CurrentCa, await store.ReadAsync(names.CurrentCa, cancellation));
     }
 
-    private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> created, CancellationToken cancellation)
+    private async Task<CertificateAuthority> GetOrCreateCaAsync(TlsState? state, List<string> created, CancellationToken cancellation)
     {
-        var (name, pem) = await SignerAsync(state, cancellation);
+        var (name, pem) = await ReadSigningCaAsync(state, cancellation);
         if (state is null)
         {
             using var ca = CertificateAuthority.Create(infra.ClusterName, clock.Now);

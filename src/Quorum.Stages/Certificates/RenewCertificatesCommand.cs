@@ -37,16 +37,18 @@ internal sealed record RenewCertificatesCommand : Command
         if (before.HasHttpsExpired) await SwitchHttpsAsync(run, cluster);
 
         var currentDates = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
-        var after = await renewal.ReissueExpiredAsync(currentDates, run.Cancellation);
+        var renewedDates = await renewal.ReissueExpiredAsync(currentDates, run.Cancellation);
 
         var slots = new SlotStartStop(run, cluster);
-        var revisions = after.HasHttpsExpired ? await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation) : null;
+        var revisions = renewedDates.HasHttpsExpired
+            ? await cluster.Site.WithPresentCertificatesAsync(renewedDates.State, run.Cancellation)
+            : null;
         await slots.StopAsync(expired);
-        var started = expired | await slots.FindStoppedAsync();
-        await slots.StartAsync(started, revisions);
+        var slotsToStart = expired | await slots.FindStoppedAsync();
+        await slots.StartAsync(slotsToStart, revisions);
 
-        var restarted = started.IsEmpty ? "no slot had to restart" : $"restarted {cluster.PresentGoal.Names(started)}";
-        var outcome = StageOutcome.Changed(Name, $"{restarted}; {ValidUntil(after.Signed.Ends)}");
+        var restarted = slotsToStart.IsEmpty ? "no slot had to restart" : $"restarted {cluster.PresentGoal.Names(slotsToStart)}";
+        var outcome = StageOutcome.Changed(Name, $"{restarted}; {ValidUntil(renewedDates.Signing.Ends)}");
         cluster.ForgetLogins();
         outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
 
@@ -54,7 +56,8 @@ internal sealed record RenewCertificatesCommand : Command
 
         // The certificates may have been signed by an unfinished rotation's new CA, which the applications may not trust yet.
         var material = cluster.Secrets.Material;
-        clientsMayLackCa |= after.State.Step == RotationStep.Trust && !await material.HasCaKeyAsync(after.State, run.Cancellation);
+        clientsMayLackCa |= renewedDates.State.Step == RotationStep.Trust
+            && !await material.HasCaKeyAsync(renewedDates.State, run.Cancellation);
         return (clientsMayLackCa ? WithCaChangeWarning(outcome, cluster) : outcome).Advising(Advice.Status);
     }
 

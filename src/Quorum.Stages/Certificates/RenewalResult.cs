@@ -3,7 +3,7 @@ using Quorum.Foundation;
 namespace Quorum.Certificates;
 
 /// <summary>The certificate renewals that a deployment has performed.</summary>
-internal sealed record RenewalResult(IReadOnlyList<string> Done)
+internal sealed record RenewalResult(IReadOnlyList<string> Summaries)
 {
     public static RenewalResult Nothing { get; } = new([]);
 
@@ -16,8 +16,8 @@ internal sealed record RenewalResult(IReadOnlyList<string> Done)
                 .Warn("the certificates are due for renewal, but cannot be signed: the CA's key is not in SSM")
                 .Advising($"create a new CA and new certificates with {Advice.RotateSecrets}");
 
-        if (Done is []) return outcome;
+        if (Summaries is []) return outcome;
 
-        return outcome with { Result = StageResult.Changed, Summary = string.Join("; ", [outcome.Summary, .. Done]) };
+        return outcome with { Result = StageResult.Changed, Summary = string.Join("; ", [outcome.Summary, .. Summaries]) };
     }
 }

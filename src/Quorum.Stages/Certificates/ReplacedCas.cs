@@ -24,7 +24,7 @@ internal sealed class ReplacedCas
     }
 
     /// <param name="subject">The subject of a CA certificate that a node trusts. The CA may be Quorum's or the team's own.</param>
-    public bool Include(string subject) =>
+    public bool Contains(string subject) =>
         subject.EndsWith("O=Quorum", StringComparison.Ordinal)
         && !_currentSubjectPrefixes.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));
 }

@@ -83,7 +83,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         return slotsWithDns;
     }
 
-    /// <summary>Returns the Elasticsearch login for the given purpose. It is cached until <see cref="Forget"/> is called.</summary>
+    /// <summary>Returns the Elasticsearch login for the given purpose. It is cached until <see cref="ForgetLogins"/> is called.</summary>
     /// <returns>Null when the cluster has no security.</returns>
     public async Task<ClusterLogin?> LoginAsync(ClusterUse purpose, CancellationToken cancellation)
     {
@@ -100,7 +100,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         if (nodes.Count == 0) throw new NoInstanceException(infra.ClusterName);
 
         var http = route == Route.Shared
-            ? Shared(login)
+            ? SharedInvoker(login)
             : WithWriteNotifications(CreateHandlerWithRescue(login, toBalancer: route == Route.Balancer));
         return new(http, nodes, ClientOptions(), context.Clock);
     }
@@ -109,7 +109,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// Makes the next client read the CA, user and password again. Clients in use keep working, and idle connections
     /// close by themselves.
     /// </summary>
-    public void Forget()
+    public void ForgetLogins()
     {
         _logins.Clear();
         ClearSharedInvokers();
@@ -186,7 +186,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     private HttpMessageInvoker WithWriteNotifications(HttpMessageHandler handler) =>
         new(new ElasticsearchChanges(context.Aws.Changes) { InnerHandler = handler });
 
-    private HttpMessageInvoker Shared(ClusterLogin? login)
+    private HttpMessageInvoker SharedInvoker(ClusterLogin? login)
     {
         lock (_sharedInvokers)
         {

@@ -14,7 +14,7 @@ internal static class ClusterExtensions
 {
     extension(StageContext context)
     {
-        public ClusterLock Lock => context.Part(() => new ClusterLock(context));
+        public ClusterLock Lock => context.GetOrCreate(() => new ClusterLock(context));
 
         public SsmRollStore Store =>
             new(context.Aws.Ssm, context.Settings.ParameterPath) { Lock = RollPolicies.For(context.Settings).Lock };
@@ -26,7 +26,7 @@ internal static class ClusterExtensions
                 BeforeUpdate = beforeUpdate,
                 Compatibility = context.Compatibility,
                 ReplacedVolumeFinder = new(() => context.Aws.Ec2, context.Settings),
-                Volumes = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).HasAllShardsWithoutAsync),
+                VolumeFinder = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).HasAllShardsWithoutAsync),
                 ReadRecordedRelease = async cancellation => (await context.Deployed.ReadAsync(cancellation)).Stack?.Release,
                 SurvivesLossOf = new OtherCopies(context).HasAllShardsWithoutAsync,
             };

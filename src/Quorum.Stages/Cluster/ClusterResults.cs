@@ -16,14 +16,14 @@ internal static class ClusterResults
         }
 
         /// <summary>The cluster that an earlier run provisioned. Null until a command has read it.</summary>
-        public ProvisionedCluster? Found
+        public ProvisionedCluster? ExistingCluster
         {
             get => results.Of<ProvisionedCluster>();
             set => results.Store(value);
         }
 
         /// <summary>The newest description of the cluster that this run has.</summary>
-        public ProvisionedCluster? Cluster => results.Of<ReshapedCluster>()?.Cluster ?? results.Infra?.Cluster ?? results.Found;
+        public ProvisionedCluster? Cluster => results.Of<ReshapedCluster>()?.Cluster ?? results.Infra?.Cluster ?? results.ExistingCluster;
     }
 
     extension(CommandRun run)
@@ -35,7 +35,7 @@ internal static class ClusterResults
 
             var found = await run.Context.FindClusterAsync(run.Cancellation);
             if (!run.DeploysTheCheckout) await run.Context.PinAdviceToDeployedCommitAsync(run.Cancellation);
-            return run.Results.Found = found;
+            return run.Results.ExistingCluster = found;
         }
     }
 }

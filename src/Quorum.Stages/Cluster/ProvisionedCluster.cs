@@ -22,14 +22,14 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     public bool ThroughSsm => Connections.ThroughSsm;
 
     /// <summary>A desired state in which every slot stays as it is. Use it to read the cluster's state without planning a change.</summary>
-    public Goal PresentGoal => Site.Present;
+    public Goal PresentGoal => Site.PresentGoal;
 
     internal StageContext Context => context;
 
     internal RollSite Site => LazyInitializer.EnsureInitialized(
         ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, Connections.SlotsWithDnsAsync));
 
-    internal SpotSlots Spot => new(context.Aws, Site.Present);
+    internal SpotSlots Spot => new(context.Aws, Site.PresentGoal);
 
     internal InterruptedReplacement InterruptedReplacement => new(Site, Spot, RollPolicies.For(context.Settings), context.Clock);
 
@@ -49,7 +49,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
         Connections.LoginAsync(use, cancellation);
 
     /// <summary>Makes the next client read the CA, user and password again.</summary>
-    public void ForgetLogins() => Connections.Forget();
+    public void ForgetLogins() => Connections.ForgetLogins();
 
     public ElasticsearchClient Connect(ClusterLogin? login, IReadOnlyList<Uri> nodes)
     {
@@ -98,13 +98,13 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
     /// <summary>Returns the reason why the cluster is unreachable, within a few seconds.</summary>
     /// <returns>Null if the cluster responds or has not formed yet.</returns>
-    public Task<string?> WhyAwayAsync(CancellationToken cancellation) => WhyAwayAsync(ClusterUse.Deploy, cancellation);
+    public Task<string?> WhyAwayAsync(CancellationToken cancellation) => WhyUnreachableAsync(ClusterUse.Deploy, cancellation);
 
-    internal async Task<string?> WhyAwayAsync(ClusterUse use, CancellationToken cancellation) =>
-        (await SurveyAsync(use, cancellation)).WhyAway;
+    internal async Task<string?> WhyUnreachableAsync(ClusterUse use, CancellationToken cancellation) =>
+        (await SurveyAsync(use, cancellation)).WhyUnreachable;
 
     /// <summary>Checks whether the nodes have an elected master, and how many nodes have joined the cluster.</summary>
-    internal Task<(string? WhyAway, int Members)> SurveyAsync(ClusterUse use, CancellationToken cancellation) =>
+    internal Task<(string? WhyUnreachable, int Members)> SurveyAsync(ClusterUse use, CancellationToken cancellation) =>
         context.Facts.ReadAsync<(string?, int)>(new(FactCategory.Conclusion, (this, use)), async () =>
         {
             if (!await HasFormedAsync(cancellation)) return (null, 0);

@@ -23,7 +23,7 @@ internal static class RestartedNodes
     {
         try
         {
-            if (await cluster.WhyAwayAsync(ClusterUse.Smoke, cancellation) is not null) return false;
+            if (await cluster.WhyUnreachableAsync(ClusterUse.Smoke, cancellation) is not null) return false;
 
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             return (await client.HealthAsync(cancellation)).Status is HealthStatus.Green or HealthStatus.Yellow;

@@ -16,12 +16,12 @@ public sealed class SmokeTestCluster(
     public Task<StageRun<SmokeResult>> RunAsync(
         IProgress<StageProgress> progress, CancellationToken cancellation, bool writeProbe = true) =>
         new SingleRun(context, cluster) { Display = new(progress) }
-            .RunAsync(new Given(digest, since, writeProbe), results => results.Of<SmokeResult>(), cancellation);
+            .RunAsync(new CallerDefinedTest(digest, since, writeProbe), results => results.Of<SmokeResult>(), cancellation);
 
     /// <summary>
     /// A variant of the smoke test whose expected values come from the caller. It takes no lock, so it can run during a roll.
     /// </summary>
-    private sealed record Given(string? Digest, SmokeResult? Result, bool WriteProbe)
+    private sealed record CallerDefinedTest(string? Digest, SmokeResult? Result, bool WriteProbe)
         : SmokeCommand("", null, WriteProbe)
     {
         public override string Name => nameof(SmokeTestCluster);
@@ -32,6 +32,6 @@ public sealed class SmokeTestCluster(
 
         protected override string? ExpectedDigest(CommandRun run) => Digest;
 
-        protected override SmokeResult? Earlier() => Result;
+        protected override SmokeResult? EarlierResult() => Result;
     }
 }

@@ -10,7 +10,7 @@ namespace Quorum.Pipeline;
 // forward to code that itself depends on the class.
 public sealed partial class StageContext
 {
-    public UpgradeCheck Upgrade => this.Versions;
+    public UpgradeCheck Upgrade => this.VersionCheck;
 
     /// <summary>Checks which account the credentials belong to, once per run, before anything on AWS is changed.</summary>
     /// <returns>An entry about the account for the stage's outcome.</returns>

@@ -2,7 +2,7 @@ namespace Quorum.Declarations;
 
 /// <summary>
 /// A record in the cluster settings of what Quorum last applied for one definition. Elasticsearch normalizes what it stores, so a file
-/// cannot be compared directly with the cluster. Instead, the receipt has one hash for the file and one for the stored definition.
+/// cannot be compared directly with the cluster. Instead, the record has one hash for the file and one for the stored definition.
 /// </summary>
 /// <param name="IsCreatedByQuorum">True if Quorum created the definition, and false if the definition existed before it had a file.</param>
 /// <param name="DeclaredHash">The hash of the file's definition.</param>
@@ -31,7 +31,7 @@ internal sealed record AppliedRecord(
     {
         if (text.Split(' ', 5) is not [var folder, var origin, var declared, var stored, var name]) return null;
 
-        var kind = Array.Find(Kind.InOrder, each => each.Folder == folder);
+        var kind = Array.Find(Kind.InApplyOrder, each => each.Folder == folder);
         return kind is null ? null : new(new(kind, name), IsCreatedByQuorum: origin == "made", declared, stored);
     }
 }

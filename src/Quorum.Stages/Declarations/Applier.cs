@@ -136,7 +136,8 @@ internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchCli
             else await PutOrDeleteAsync(step, cancellation);
             return null;
         }
-        catch (ElasticsearchException error) when (!error.IsTemporary || NodeVerdict.IsParserCrash(error) || IsNotLoaded(step, error))
+        catch (ElasticsearchException error)
+            when (!error.IsTemporary || NodeVerdict.IsParserCrash(error) || IsSynonymLoadFailure(step, error))
         {
             return DescribeRefusal(step, error);
         }
@@ -151,7 +152,7 @@ internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchCli
     /// <summary>
     /// Returns whether some shards failed to load a synonym set. The set must then be reverted, or those shards could not restart.
     /// </summary>
-    private static bool IsNotLoaded(Change[] step, ElasticsearchException error) =>
+    private static bool IsSynonymLoadFailure(Change[] step, ElasticsearchException error) =>
         step[0].Id.Kind == Kind.Synonyms && error.Type == ElasticsearchException.TypePartial;
 
     private async Task PutOrDeleteAsync(Change[] step, CancellationToken cancellation)

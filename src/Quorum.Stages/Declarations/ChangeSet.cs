@@ -34,12 +34,14 @@ internal sealed record Change(
         }
     }
 
-    public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id.Shown}{(Why is null ? "" : $": {Why}")}";
+    public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id.DisplayName}{(Why is null ? "" : $": {Why}")}";
 }
 
 /// <summary>The changes that make a cluster match <c>cluster/</c>. They are computed without sending any request.</summary>
-/// <param name="ByHand">The manually created definitions: they have no file, were not applied by Quorum, and are not built in.</param>
-internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id> ByHand)
+/// <param name="ManuallyCreated">
+/// The manually created definitions: they have no file, were not applied by Quorum, and are not built in.
+/// </param>
+internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id> ManuallyCreated)
 {
     /// <summary>The cluster's definitions before the changes.</summary>
     public IReadOnlyDictionary<Id, Definition> Before { get; private init; } = new Dictionary<Id, Definition>();
@@ -53,7 +55,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     public string RemovalSummary => string.Concat(
         from change in Changes
         where change.Verb is Verb.Remove or Verb.Disable
-        group change.Id.Shown by change.Verb into ids
+        group change.Id.DisplayName by change.Verb into ids
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
     /// <summary>
@@ -65,20 +67,22 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     public IReadOnlyList<Change> DeferredBy(IEnumerable<Id> refused)
     {
         var effectiveChanges = Changes.Where(change => change.ChangesCluster).ToList();
-        var held = effectiveChanges.Select(change => change.Id).Intersect(refused).ToHashSet();
-        if (held.Count == 0) return [];
+        var deferredIds = effectiveChanges.Select(change => change.Id).Intersect(refused).ToHashSet();
+        if (deferredIds.Count == 0) return [];
 
-        while (effectiveChanges.Find(change => !held.Contains(change.Id) && change.Wanted?.Needs.Any(held.Contains) == true) is { } next)
-            held.Add(next.Id);
+        while (effectiveChanges.Find(change =>
+            !deferredIds.Contains(change.Id) && change.Wanted?.Dependencies.Any(deferredIds.Contains) == true) is { } next)
+            deferredIds.Add(next.Id);
 
-        return effectiveChanges.FindAll(change => held.Contains(change.Id) || (change.Wanted is null && change.Id.Kind != Kind.User));
+        return effectiveChanges.FindAll(change =>
+            deferredIds.Contains(change.Id) || (change.Wanted is null && change.Id.Kind != Kind.User));
     }
 
     /// <summary>Returns only the changes that add or remove a login or its API key, plus the changes to those logins' roles.</summary>
     public ChangeSet OnlyLoginChanges()
     {
         var logins = Changes.Where(AddsOrRemovesALogin).ToList();
-        var neededRoles = logins.SelectMany(login => login.Wanted?.Needs ?? []).ToHashSet();
+        var neededRoles = logins.SelectMany(login => login.Wanted?.Dependencies ?? []).ToHashSet();
 
         // Keep a removed login's role for now if anything else in the cluster, such as another user, still uses that role.
         var others = Before.Values.Where(stored => !stored.IsDisabled).ExceptBy(logins.Select(login => login.Id), stored => stored.Id);
@@ -139,7 +143,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             if (change.Note is not null) yield return $"    {change.Note}";
         }
 
-        if (ByHand.Count > 0) yield return $"made by hand, left alone: {Words.List(ByHand.Select(id => id.Shown))}";
+        if (ManuallyCreated.Count > 0) yield return $"made by hand, left alone: {Words.List(ManuallyCreated.Select(id => id.DisplayName))}";
     }
 
     /// <returns>Null if the cluster already has the definition.</returns>
@@ -148,24 +152,26 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var stored = content.Stored.GetValueOrDefault(wanted.Id);
         var applied = content.AppliedRecords.GetValueOrDefault(wanted.Id);
 
-        if (content.UnsupportedKinds.Contains(wanted.Id.Kind)) return To(Verb.Skip, MissingApiReason(wanted.Id));
+        if (content.UnsupportedKinds.Contains(wanted.Id.Kind)) return NewChange(Verb.Skip, MissingApiReason(wanted.Id));
         if (ClashingOldTemplate(wanted, content) is { } old)
-            return To(
+            return NewChange(
                 Verb.Skip,
                 $"an earlier Quorum release stored the same file under the wrong name {old.Name}, and Elasticsearch rejects "
                 + $"a second template with the same priority; delete {old} by hand");
 
-        if (stored is null) return To(Verb.Create);
+        if (stored is null) return NewChange(Verb.Create);
         if (stored.IsDisabled)
-            return To(Verb.Enable, $"it keeps its previous password{ApiKeyNote(wanted, "is new")}");
+            return NewChange(Verb.Enable, $"it keeps its previous password{ApiKeyNote(wanted, "is new")}");
 
-        if (applied is null) return To(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
-        if (applied.StoredHash == AppliedRecord.Pending) return To(Verb.Update, "an earlier run was interrupted");
-        if (Drift.RepairReason(stored, content) is { } drift) return To(Verb.Update, drift);
-        if (applied.StoredHash != stored.Hash) return To(Verb.Update, "it was changed in the cluster, and is reset to match its file");
-        return applied.DeclaredHash == wanted.Hash ? null : To(Verb.Update);
+        if (applied is null)
+            return NewChange(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
+        if (applied.StoredHash == AppliedRecord.Pending) return NewChange(Verb.Update, "an earlier run was interrupted");
+        if (Drift.RepairReason(stored, content) is { } drift) return NewChange(Verb.Update, drift);
+        if (applied.StoredHash != stored.Hash)
+            return NewChange(Verb.Update, "it was changed in the cluster, and is reset to match its file");
+        return applied.DeclaredHash == wanted.Hash ? null : NewChange(Verb.Update);
 
-        Change To(Verb verb, string? why = null) =>
+        Change NewChange(Verb verb, string? why = null) =>
             new(verb, wanted.Id, wanted, stored, applied, why)
             {
                 ResetsPassword = content.BrokenLogins.ContainsKey(wanted.Id),
@@ -179,7 +185,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     {
         var undecided = content.AppliedRecords.Values
             .ExceptBy(declaredIds, applied => applied.Id)
-            .OrderByDescending(applied => Array.IndexOf(Kind.InOrder, applied.Id.Kind))
+            .OrderByDescending(applied => Array.IndexOf(Kind.InApplyOrder, applied.Id.Kind))
             .ToList();
 
         // A definition whose file was deleted is removed only if nothing uses it. Check again after each removal: for example, removing an
@@ -203,19 +209,19 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var id = applied.Id;
         var stored = content.Stored.GetValueOrDefault(id);
 
-        if (content.UnsupportedKinds.Contains(id.Kind)) return To(Verb.Skip, MissingApiReason(id));
-        if (stored is null) return To(Verb.Release, "it is gone from both the files and the cluster, so Quorum stops managing it");
+        if (content.UnsupportedKinds.Contains(id.Kind)) return NewChange(Verb.Skip, MissingApiReason(id));
+        if (stored is null) return NewChange(Verb.Release, "it is gone from both the files and the cluster, so Quorum stops managing it");
         if (!applied.IsCreatedByQuorum)
-            return To(
+            return NewChange(
                 Verb.Release,
                 "no file declares it now, so Quorum stops managing it; it stays in the cluster, because it was originally made by hand");
-        if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{ApiKeyNote(stored, "is invalidated")}");
-        if (!id.Kind.IsOneFile && profiles?.ProfileOf(id.Name) is { } profile) return To(Verb.Keep, MisnamedReason(profile));
+        if (id.Kind == Kind.User) return NewChange(Verb.Disable, $"its password is kept{ApiKeyNote(stored, "is invalidated")}");
+        if (!id.Kind.SharesOneFile && profiles?.ProfileOf(id.Name) is { } profile) return NewChange(Verb.Keep, MisnamedReason(profile));
 
         var dependent = content.FindUseOf(stored, after.Values);
-        return dependent is null ? To(Verb.Remove) : To(Verb.Keep, $"it is no longer declared, but {dependent} uses it");
+        return dependent is null ? NewChange(Verb.Remove) : NewChange(Verb.Keep, $"it is no longer declared, but {dependent} uses it");
 
-        Change To(Verb verb, string? why = null) => new(verb, id, Wanted: null, stored, applied, why);
+        Change NewChange(Verb verb, string? why = null) => new(verb, id, Wanted: null, stored, applied, why);
     }
 
     /// <summary>
@@ -248,7 +254,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     {
         var missing =
             from definition in declared
-            from needed in definition.Needs
+            from needed in definition.Dependencies
             where !after.ContainsKey(needed) && !content.UnsupportedKinds.Contains(needed.Kind)
             select $"{definition.Location}: there is no {needed} → {RemedyForMissing(needed, profiles)}";
         var builtIn =

@@ -28,7 +28,7 @@ internal sealed partial class ClusterContent
     /// Whether Quorum lacks permission to read synonym sets, because its roles date from an earlier release. Deploy updates the roles
     /// before it applies any file.
     /// </summary>
-    public bool HidesSynonyms { get; private set; }
+    public bool CannotReadSynonyms { get; private set; }
 
     public List<IndexSettings> Indices { get; } = [];
 
@@ -40,7 +40,7 @@ internal sealed partial class ClusterContent
     public bool HasBasicLicence { get; set; } = true;
 
     /// <summary>Returns an error message if a definition is too large to send through SSM RunCommand, or null if it fits.</summary>
-    public Func<Definition, string?> TooLarge { get; set; } = _ => null;
+    public Func<Definition, string?> SizeErrorOf { get; set; } = _ => null;
 
     /// <summary>
     /// The current state of each definition that the last deployment applied from a file. A definition that was deleted since has an empty
@@ -50,7 +50,7 @@ internal sealed partial class ClusterContent
     [
         .. from applied in AppliedRecords.Values
            where applied.DeclaredHash != AppliedRecord.DeletedFileHash
-           orderby Array.IndexOf(Kind.InOrder, applied.Id.Kind), applied.Id.Name
+           orderby Array.IndexOf(Kind.InApplyOrder, applied.Id.Kind), applied.Id.Name
            select Stored.GetValueOrDefault(applied.Id) ?? new Definition(applied.Id, new JsonObject()),
     ];
 
@@ -111,7 +111,7 @@ internal sealed partial class ClusterContent
     {
         foreach (var (index, settings) in Indices)
         {
-            var isInSettings = settings.Any(pair => Definition.UsedBySetting(pair.Key, pair.Value) == definition.Id);
+            var isInSettings = settings.Any(pair => Definition.ReferenceInSetting(pair.Key, pair.Value) == definition.Id);
             if (isInSettings || IsTemplateOf(index, definition, others)) return $"index {index}";
         }
 
@@ -149,7 +149,8 @@ internal sealed partial class ClusterContent
 
     private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        foreach (var kind in Kind.InOrder.Except([Kind.Setting, Kind.Synonyms])) await ReadDefinitionsAsync(client, kind, cancellation);
+        foreach (var kind in Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms]))
+            await ReadDefinitionsAsync(client, kind, cancellation);
     }
 
     /// <summary>
@@ -174,7 +175,7 @@ internal sealed partial class ClusterContent
         catch (ElasticsearchException denied)
             when (denied.Status == HttpStatusCode.Forbidden && AppliedRecords.Keys.All(id => id.Kind != Kind.Synonyms))
         {
-            HidesSynonyms = true;
+            CannotReadSynonyms = true;
         }
     }
 

@@ -51,7 +51,7 @@ internal static class ClusterFolder
         }
 
         findings.ThrowIfErrors();
-        return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.InOrder, definition.Id.Kind))];
+        return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.InApplyOrder, definition.Id.Kind))];
     }
 
     /// <summary>Returns warnings about file content that is valid but may be a mistake.</summary>
@@ -119,9 +119,9 @@ internal static class ClusterFolder
     private static byte[] ReadAtMost(Stream file, int limit)
     {
         using var buffer = MemoryPool<byte>.Shared.Rent(limit);
-        var space = buffer.Memory.Span[..limit];
-        var count = file.ReadAtLeast(space, limit, throwOnEndOfStream: false);
-        return space[..count].ToArray();
+        var span = buffer.Memory.Span[..limit];
+        var count = file.ReadAtLeast(span, limit, throwOnEndOfStream: false);
+        return span[..count].ToArray();
     }
 
     private static void RefuseIfLegacyTemplate(ListedFile listedFile, byte[] bytes, Findings findings)

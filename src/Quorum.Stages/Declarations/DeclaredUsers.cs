@@ -18,7 +18,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     private readonly ClusterAccounts _accounts = new(store, names, superuser);
 
-    public static JsonObject Body(Account account) => Body(account.Roles, account.OwnRole?.ToJson(), account.Key, account.OwnsPassword);
+    public static JsonObject Body(Account account) =>
+        Body(account.Roles, account.OwnRole?.ToJson(), account.KeySetting, account.OwnsPassword);
 
     private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, ApiKeySetting? key, bool ownsPassword)
     {
@@ -122,7 +123,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         {
             Declared = change.LastApplied is not null,
             OwnsPassword = stored.Body[OwnPasswordField] is not null,
-            Key = ApiKeySetting.Parse(stored.Body[ApiKeyField]?.ToString()) ?? ApiKeySetting.None,
+            KeySetting = ApiKeySetting.Parse(stored.Body[ApiKeyField]?.ToString()) ?? ApiKeySetting.None,
         };
         return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };
     }
@@ -223,7 +224,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     private async Task<string?> InitialPasswordAsync(Change change, CancellationToken cancellation)
     {
-        if (change is not { Verb: Verb.Create, Wanted.InitialPassword: { } reference }) return null;
+        if (change is not { Verb: Verb.Create, Wanted.InitialPasswordParameter: { } reference }) return null;
 
         var parameter = $"{names.Path}/{reference}";
         var password = await store.ReadAsync(parameter, cancellation);

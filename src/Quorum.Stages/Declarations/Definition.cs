@@ -16,7 +16,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
     public Account? Account { get; init; }
 
     /// <summary>The name of the SSM parameter that holds a new user's password, relative to the cluster's SSM path.</summary>
-    public string? InitialPassword { get; init; }
+    public string? InitialPasswordParameter { get; init; }
 
     /// <summary>The profile that the file is named after, or null if the file is for all profiles.</summary>
     public string? Profile { get; init; }
@@ -54,7 +54,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
             if (Id.Kind == Kind.User || Id.Kind == Kind.UnmanagedUser) return IdsIn(Kind.Role, "roles");
             if (Id.Kind == Kind.Pipeline) return CalledPipelines().Concat(StoredScripts.CallsIn(Body).Select(call => call.Script));
             if (Id.Kind == Kind.Ilm) return AwaitedSnapshotPolicies();
-            if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return UsedByTemplate();
+            if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return TemplateReferences();
             return [];
         }
     }
@@ -64,7 +64,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
     /// The list is empty for an ingest pipeline, whose references may be computed or optional.
     /// The list never contains synonym sets or snapshot policies, because <c>CompatibilityCheck</c> checks those separately.
     /// </remarks>
-    public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
+    public IEnumerable<Id> Dependencies => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []
         : References.Where(id => id.Kind != Kind.Synonyms && id.Name != Account?.OwnRole?.Name);
 
@@ -76,7 +76,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
         return patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, index, ignoreCase: false));
     }
 
-    public static Id? UsedBySetting(string indexSetting, string value)
+    public static Id? ReferenceInSetting(string indexSetting, string value)
     {
         if (value is "" or "_none") return null;
 
@@ -113,11 +113,11 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
         where leaf.Path.EndsWith(".actions.wait_for_snapshot.policy", StringComparison.Ordinal)
         select new Id(Kind.Slm, $"{leaf.Value}");
 
-    private IEnumerable<Id> UsedByTemplate()
+    private IEnumerable<Id> TemplateReferences()
     {
         var settings = JsonTree.Leaves(Body["template"]?["settings"]);
         var usedBySettings = settings
-            .SelectMany(leaf => JsonTree.Texts(leaf.Value).Select(value => UsedBySetting(leaf.Path, value)))
+            .SelectMany(leaf => JsonTree.Texts(leaf.Value).Select(value => ReferenceInSetting(leaf.Path, value)))
             .OfType<Id>();
 
         var components = IdsIn(Kind.Component, "composed_of");

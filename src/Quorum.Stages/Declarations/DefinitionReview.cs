@@ -9,16 +9,16 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
 {
     public const string SecretReferenceProblem = "refers to a secret, which Elasticsearch would store and show as plain text";
 
-    private const string Common = "version _meta{} deprecated";
+    private const string CommonFields = "version _meta{} deprecated";
     private const string TemplateFields = "settings{} mappings{} aliases{} lifecycle{} data_stream_options{}";
 
     private static readonly Dictionary<Kind, string> FieldSpecByKind = new()
     {
         [Kind.Ilm] = "policy{}!",
-        [Kind.Pipeline] = $"processors[]! on_failure[] description field_access_pattern {Common}",
-        [Kind.Component] = $"template{{}}! {Common}",
+        [Kind.Pipeline] = $"processors[]! on_failure[] description field_access_pattern {CommonFields}",
+        [Kind.Component] = $"template{{}}! {CommonFields}",
         [Kind.Template] = "index_patterns! template{} composed_of priority data_stream{} allow_auto_create "
-            + $"ignore_missing_component_templates {Common}",
+            + $"ignore_missing_component_templates {CommonFields}",
         [Kind.Synonyms] = SynonymsReview.Fields,
         [Kind.Script] = ScriptReview.Fields,
         [Kind.Slm] = SnapshotPolicyReview.Fields,
@@ -56,7 +56,7 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
         var isTemplate = id.Kind == Kind.Template || id.Kind == Kind.Component;
         if (id.Name.StartsWith('.'))
             file.Refuse(body, "names that begin with a dot are reserved for Elasticsearch", "choose another name");
-        else if (!Name().IsMatch(id.Name))
+        else if (!ValidName().IsMatch(id.Name))
             file.Refuse(body, $"{id} has an invalid name", "use up to 100 letters, digits and . _ - @");
         else if (isTemplate && id.Name.Any(char.IsUpper))
             file.Refuse(body, "a template's name must be in lower case", $"name it {id.Name.ToLowerInvariant()}");
@@ -99,5 +99,5 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
     }
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._@-]{0,99}\z")]
-    private static partial Regex Name();
+    private static partial Regex ValidName();
 }

@@ -58,7 +58,7 @@ internal sealed class DefinitionValidator
 
     private void CheckSize(Definition definition)
     {
-        var problem = _content.TooLarge(definition);
+        var problem = _content.SizeErrorOf(definition);
         if (problem is not null)
             Add(ClusterProblems, definition, problem, "split the definition, or connect to the cluster through a tunnel or directly");
     }
@@ -82,10 +82,10 @@ internal sealed class DefinitionValidator
     private string? WhyTooFrequent(Cron schedule, Dictionary<Id, Definition> present)
     {
         const string setting = "slm.minimum_interval";
-        var given = present.GetValueOrDefault(new(Kind.Setting, setting))?.Body.ToString();
-        var min = given ?? _content.NodeSettings.GetValueOrDefault(setting) ?? "15m";
-        var isTooFrequent = schedule.ShortestInterval?.TotalMilliseconds < EsValue.Milliseconds(min);
-        return isTooFrequent ? $"takes snapshots less than {min} apart, which {setting} forbids" : null;
+        var dynamicValue = present.GetValueOrDefault(new(Kind.Setting, setting))?.Body.ToString();
+        var minInterval = dynamicValue ?? _content.NodeSettings.GetValueOrDefault(setting) ?? "15m";
+        var isTooFrequent = schedule.ShortestInterval?.TotalMilliseconds < EsValue.Milliseconds(minInterval);
+        return isTooFrequent ? $"takes snapshots less than {minInterval} apart, which {setting} forbids" : null;
     }
 
     private void CheckUserNames(Definition user)
@@ -141,7 +141,8 @@ internal sealed class DefinitionValidator
         // the name: it stored logs.staging.json as "logs.staging" instead of "logs". ChangeSet asks the user to delete that copy.
         if (other.Id.Name == $"{template.Id.Name}.{template.Profile}") return false;
 
-        return Patterns(other).Any(otherPattern => Patterns(template).Any(ownPattern => Vocabulary.Overlap(ownPattern, otherPattern)));
+        return Patterns(other).Any(otherPattern =>
+            Patterns(template).Any(ownPattern => Vocabulary.PatternsOverlap(ownPattern, otherPattern)));
     }
 
     private void CheckRole(Definition role)

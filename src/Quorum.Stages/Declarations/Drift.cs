@@ -33,7 +33,7 @@ internal static class Drift
     /// Describes the manual changes made in the cluster since the last Deploy. The files in <c>cluster/</c> are ignored, because they may
     /// contain edits that have not been deployed yet.
     /// </summary>
-    public static IEnumerable<string> SinceDeploy(ClusterContent content, IReadOnlyList<Definition> declared)
+    public static IEnumerable<string> ChangesSinceDeploy(ClusterContent content, IReadOnlyList<Definition> declared)
     {
         foreach (var definition in declared.Where(each => !content.UnsupportedKinds.Contains(each.Id.Kind)))
         {

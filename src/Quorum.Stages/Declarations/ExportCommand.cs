@@ -26,8 +26,8 @@ internal sealed record ExportCommand : Command
         var content = (await ClusterContent.ReadAsync(client, [], run.Cancellation, readEverything: true))!;
 
         var folder = Path.Combine(run.Settings.Root, ClusterFolder.Name);
-        var (files, leftOut) = Collect(run.Context, folder, content, declared);
-        if (content.HidesSynonyms)
+        var (files, leftOut) = CollectFiles(run.Context, folder, content, declared);
+        if (content.CannotReadSynonyms)
             leftOut.Add($"left out the synonym sets: Quorum lacks permission to read them; to grant the permission, run {Advice.Deploy}");
         if (write)
         {
@@ -39,9 +39,9 @@ internal sealed record ExportCommand : Command
     }
 
     private static IEnumerable<KeyValuePair<string, string>> Logins(ClusterContent content, List<Id> declared) =>
-        from id in ChangeSet.Between(content, []).ByHand.Except(declared)
+        from id in ChangeSet.Between(content, []).ManuallyCreated.Except(declared)
         where id.Kind == Kind.User
-        select KeyValuePair.Create(id.Shown, "left out, because Export does not write users.yml");
+        select KeyValuePair.Create(id.DisplayName, "left out, because Export does not write users.yml");
 
     /// <summary>
     /// Lists the definitions that are skipped because Elasticsearch or Kibana created them, although they are not marked as built in.
@@ -49,7 +49,7 @@ internal sealed record ExportCommand : Command
     private static IEnumerable<KeyValuePair<string, string>> SkippedElasticNotes(ClusterContent content, List<Id> declared) =>
         from stored in content.Stored.Values
         where !stored.IsBuiltIn && ElasticManaged.Includes(stored) && !declared.Contains(stored.Id)
-        select KeyValuePair.Create(stored.Id.Shown, "left out, because Elasticsearch or Kibana created it");
+        select KeyValuePair.Create(stored.Id.DisplayName, "left out, because Elasticsearch or Kibana created it");
 
     private StageOutcome Outcome(int files, bool write)
     {
@@ -62,14 +62,14 @@ internal sealed record ExportCommand : Command
     }
 
     /// <summary>Returns the files to write, keyed by path, and a message for each skipped definition.</summary>
-    private static (Dictionary<string, JsonObject> Files, List<string> LeftOut) Collect(
+    private static (Dictionary<string, JsonObject> Files, List<string> LeftOut) CollectFiles(
         StageContext context, string folder, ClusterContent content, List<Id> declared)
     {
         var files = new Dictionary<string, JsonObject>(StringComparer.OrdinalIgnoreCase);
         var leftOut = new List<string>();
         var declaresSettings = declared.Exists(id => id.Kind == Kind.Setting);
 
-        foreach (var exportedId in ChangeSet.Between(content, []).ByHand.Except(declared).Where(id => id.Kind != Kind.User))
+        foreach (var exportedId in ChangeSet.Between(content, []).ManuallyCreated.Except(declared).Where(id => id.Kind != Kind.User))
         {
             // All settings share one file. Everything else has a file of its own.
             var body = content.Stored[exportedId].Body;

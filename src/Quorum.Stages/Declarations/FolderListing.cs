@@ -37,7 +37,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     // The extensions of backup files. For example, logs.json.bak is ignored if logs.json exists. If logs.json is missing, the backup is an
     // error, because it may be the real file under a wrong name.
-    private static readonly string[] Copies = [".bak", ".orig", ".rej", ".old", ".save", ".tmp"];
+    private static readonly string[] BackupExtensions = [".bak", ".orig", ".rej", ".old", ".save", ".tmp"];
 
     public IReadOnlyList<ListedFile> Files()
     {
@@ -52,7 +52,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     public static void RefuseUnreadable(string path, Exception error, Findings findings) => findings.Refuse(
         path, null, $"cannot be read ({error.Message})", "check its permissions, or its target if it is a symbolic link");
 
-    public static Remedy OneFileForEach(Kind kind) => $"put each {kind.Noun} into its own file, such as {kind.Folder}/NAME.yml";
+    public static Remedy SeparateFilesRemedy(Kind kind) => $"put each {kind.Noun} into its own file, such as {kind.Folder}/NAME.yml";
 
     private IEnumerable<ListedFile> WithHighestPrecedence(IEnumerable<ListedFile> variants)
     {
@@ -63,7 +63,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     private static bool IsOneOf(string[] patterns, string path) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(path)));
 
-    private static bool EndsIn(string[] extensions, string path) =>
+    private static bool HasExtension(string[] extensions, string path) =>
         extensions.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
 
     private List<string> FilesUnder(string path, int depth)
@@ -93,29 +93,29 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     private ListedFile? TryListFile(string path)
     {
         var stem = Path.ChangeExtension(path, null);
-        var isSource = EndsIn(Extensions, path);
-        var isNote = !isSource && IsOneOf(NoteFilePatterns, path) && !EndsIn(Extensions, stem);
+        var isSource = HasExtension(Extensions, path);
+        var isNote = !isSource && IsOneOf(NoteFilePatterns, path) && !HasExtension(Extensions, stem);
         if (isNote) return null;
 
-        var isBackup = EndsIn(Copies, path) && File.Exists(Path.Combine(folder, stem));
+        var isBackup = HasExtension(BackupExtensions, path) && File.Exists(Path.Combine(folder, stem));
         if (isBackup) return null;
 
         var profile = profiles.ProfileOf(stem);
         var withoutProfile = profile is null ? stem : stem[..^(profile.Length + 1)];
         var parts = withoutProfile.Split('/');
-        var kind = Array.Find(Kind.InOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
+        var kind = Array.Find(Kind.InApplyOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
         if (kind is not null && (isSource || kind.IsPlainTextFile(path))) return new(path, kind, parts[^1], profile);
 
         findings.Refuse(path, null, "Quorum does not recognize this file's name or location", $"{RemedyForUnrecognized(path, parts)}");
         return null;
     }
 
-    private static int DepthOf(Kind kind) => kind.IsOneFile ? 1 : 2;
+    private static int DepthOf(Kind kind) => kind.SharesOneFile ? 1 : 2;
 
     private Remedy RemedyForUnrecognized(string path, string[] parts)
     {
-        var plainTextKind = Array.Find(Kind.InOrder, kind => kind.IsPlainTextFile(path));
-        if (plainTextKind is null && !EndsIn(Extensions, path))
+        var plainTextKind = Array.Find(Kind.InApplyOrder, kind => kind.IsPlainTextFile(path));
+        if (plainTextKind is null && !HasExtension(Extensions, path))
             return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of cluster/";
 
         var profileFolder = parts.SkipLast(1).FirstOrDefault(profiles.Known.Contains);
@@ -129,10 +129,10 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
             return $"if it is a {plainTextKind.Noun}, move it to {plainTextKind.Folder}/; if it is a note, end its name with .md; "
                 + "otherwise move it out of cluster/";
 
-        if (parts is [var name] && Array.Find(Kind.InOrder, kind => kind.Folder == name) is { } suggestion)
-            return OneFileForEach(suggestion);
+        if (parts is [var name] && Array.Find(Kind.InApplyOrder, kind => kind.Folder == name) is { } suggestion)
+            return SeparateFilesRemedy(suggestion);
 
-        var folders = Kind.InOrder.Where(kind => !kind.IsOneFile).Select(kind => $"{kind.Folder}/");
+        var folders = Kind.InApplyOrder.Where(kind => !kind.SharesOneFile).Select(kind => $"{kind.Folder}/");
         return $"use one of these locations: settings.json, users.yml, {Words.List(folders)}";
     }
 

@@ -16,12 +16,13 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
         var indicesByDefinition =
             from index in indices
             from setting in index.All
-            let id = Definition.UsedBySetting(setting.Key, setting.Value)
+            let id = Definition.ReferenceInSetting(setting.Key, setting.Value)
             where id is not null
             group index.Name by id;
 
         // Send the requests concurrently, so that they can be batched into one RunCommand call on the bastion.
-        var responses = await Task.WhenAll(indicesByDefinition.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
+        var responses = await Task.WhenAll(
+            indicesByDefinition.Select(dependents => client.DefinitionsAsync(dependents.Key.Path, cancellation)));
         return [.. indicesByDefinition.Where((_, position) => responses[position] is not { Count: > 0 })];
     }
 
@@ -49,25 +50,25 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
 
         // Skip names that begin with a dot, because Elasticsearch and Kibana manage those.
         var streams = (await readingStreams).Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(isSelected)).ToDictionary();
-        var backing = streams.Values.SelectMany(indices => indices).ToHashSet();
-        var teamIndices = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backing.Contains(index.Name));
+        var backingIndices = streams.Values.SelectMany(indices => indices).ToHashSet();
+        var teamIndices = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backingIndices.Contains(index.Name));
         var rolledOver = streams.Values.SelectMany(indices => indices.SkipLast(1));
 
         var warnings = new List<Problem>();
-        foreach (var users in await FindMissingAsync(teamIndices.Where(index => isSelected(index.Name))))
+        foreach (var dependents in await FindMissingAsync(teamIndices.Where(index => isSelected(index.Name))))
         {
-            var kind = users.Key.Kind;
-            Warn(kind, $"the {users.Key}", kind == Kind.Pipeline ? [.. users.Except(rolledOver)] : [.. users.Distinct()]);
+            var kind = dependents.Key.Kind;
+            Warn(kind, $"the {dependents.Key}", kind == Kind.Pipeline ? [.. dependents.Except(rolledOver)] : [.. dependents.Distinct()]);
         }
 
         if (streams.Count > 0) Warn(Kind.Template, "a matching index template", await StreamsWithoutTemplateAsync(streams.Keys));
         return warnings;
 
-        void Warn(Kind kind, string missing, List<string> users)
+        void Warn(Kind kind, string missing, List<string> dependents)
         {
-            if (users is []) return;
+            if (dependents is []) return;
 
-            var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(users))}";
+            var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(dependents))}";
             var declareAdvice = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}";
             if (kind != Kind.Ilm)
             {
@@ -76,13 +77,13 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
             }
 
             Remedy planAdvice = $"{declareAdvice}, and see what it would delete before you deploy it: {Advice.To("Plan")}";
-            var detachAdvice = LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", users);
-            warnings.Add(Problem.Warning($"{what}. {DangerOfAPolicy(users)}", Remedy.Join([planAdvice, detachAdvice])));
+            var detachAdvice = LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", dependents);
+            warnings.Add(Problem.Warning($"{what}. {NewPolicyWarning(dependents)}", Remedy.Join([planAdvice, detachAdvice])));
         }
     }
 
-    public static string DangerOfAPolicy(IEnumerable<string> users) =>
-        $"A new policy of that name may delete {RestoreSelection.Listed(users)} at once, because a restored index keeps its age";
+    public static string NewPolicyWarning(IEnumerable<string> dependents) =>
+        $"A new policy of that name may delete {RestoreSelection.Listed(dependents)} at once, because a restored index keeps its age";
 
     private async Task<List<string>> StreamsWithoutTemplateAsync(IEnumerable<string> streams)
     {
@@ -92,11 +93,13 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
         Definition? TemplateOf(string stream) => templates.Where(template => template.Matches(stream)).MaxBy(template => template.Priority);
     }
 
-    private static string Consequence(Kind missing, string users)
+    private static string Consequence(Kind missing, string dependents)
     {
-        if (missing == Kind.Template) return $"the next rollover of {users} will fail";
-        if (missing == Kind.Pipeline) return $"writes to {users} fail";
+        if (missing == Kind.Template) return $"the next rollover of {dependents} will fail";
+        if (missing == Kind.Pipeline) return $"writes to {dependents} fail";
 
-        return missing == Kind.Ilm ? $"{users} will not be rolled over or deleted" : $"searches in {users} run without those synonyms";
+        return missing == Kind.Ilm
+            ? $"{dependents} will not be rolled over or deleted"
+            : $"searches in {dependents} run without those synonyms";
     }
 }

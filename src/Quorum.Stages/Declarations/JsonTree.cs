@@ -9,7 +9,7 @@ internal static class JsonTree
     private const int HashCharacters = 16;
 
     // Elasticsearch adds these values to a definition that lacks them.
-    private static readonly (string End, string Value)[] Defaults =
+    private static readonly (string PathSuffix, string Value)[] Defaults =
     [
         ("min_age", "0ms"), ("delete_searchable_snapshot", "true"), ("allow_restricted_indices", "false"),
         ("data_stream.hidden", "false"), ("allow_custom_routing", "false"), ("metadata", "{}"),
@@ -60,7 +60,7 @@ internal static class JsonTree
     }
 
     private static bool IsDefault(string path, string? value) =>
-        Defaults.Any(each => each.Value == value && path.EndsWith(each.End, StringComparison.Ordinal));
+        Defaults.Any(each => each.Value == value && path.EndsWith(each.PathSuffix, StringComparison.Ordinal));
 
     private static bool HasValuesBelow(string path, Dictionary<string, string> values) =>
         values.Keys.Any(inner => inner.StartsWith($"{path}.", StringComparison.Ordinal));

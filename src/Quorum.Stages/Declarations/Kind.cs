@@ -29,7 +29,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         UnmanagedUser = User with { Noun = "native user" };
 
     /// <summary>The order in which the kinds are applied. Each comes after the kinds that it may refer to.</summary>
-    public static readonly Kind[] InOrder = [Setting, Slm, Ilm, Synonyms, Script, Pipeline, Component, Template, Role, User];
+    public static readonly Kind[] InApplyOrder = [Setting, Slm, Ilm, Synonyms, Script, Pipeline, Component, Template, Role, User];
 
     public static readonly string[] ServerGeneratedFields =
     [
@@ -42,7 +42,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
 
     public int MaxBytes { get; private init; } = TextFile.MaxBytes;
 
-    public bool IsOneFile => this == Setting || this == User;
+    public bool SharesOneFile => this == Setting || this == User;
 
     /// <summary>Whether Quorum applies this kind of definition as the superuser, instead of as its restricted deploy user.</summary>
     /// <remarks>
@@ -80,7 +80,7 @@ internal sealed record Id(Kind Kind, string Name)
     public string Path => $"{Kind.Api}/{Uri.EscapeDataString(Name)}";
 
     /// <summary>The kind and the name for a list. A name that somebody chose in the cluster may contain a line break.</summary>
-    public string Shown => Words.OneLine(ToString());
+    public string DisplayName => Words.OneLine(ToString());
 
     public bool IsQuorums => Name.Split('-', '_')[0] == "quorum";
 

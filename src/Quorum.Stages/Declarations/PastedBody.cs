@@ -19,7 +19,10 @@ internal static class PastedBody
         if (entries is not [JsonObject entry])
         {
             var format = kind == Kind.Role ? "a roles.yml or a GET response" : "a GET response";
-            file.Refuse(root, $"this file is {format} with {entries.Count} definitions instead of one", FolderListing.OneFileForEach(kind));
+            file.Refuse(
+                root,
+                $"this file is {format} with {entries.Count} definitions instead of one",
+                FolderListing.SeparateFilesRemedy(kind));
             return null;
         }
 

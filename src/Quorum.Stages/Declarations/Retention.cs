@@ -57,10 +57,13 @@ internal static class Retention
         if (change is not { Verb: Verb.Create, Wanted: { } wanted } || change.Id.Kind != Kind.Ilm) return [];
 
         var policy = JsonTree.Flatten(wanted.Body);
-        var users = indices.Where(index => index[IlmSettings.PolicySetting] == change.Id.Name).Select(index => index.Name).ToList();
-        if (users is [] || !HasDeleteAction(policy)) return [];
+        var managedIndices = indices
+            .Where(index => index[IlmSettings.PolicySetting] == change.Id.Name)
+            .Select(index => index.Name)
+            .ToList();
+        if (managedIndices is [] || !HasDeleteAction(policy)) return [];
 
-        return [$"{DescribeDeletion(change.Id, policy)}, including the existing {RestoreSelection.Listed(users)}"];
+        return [$"{DescribeDeletion(change.Id, policy)}, including the existing {RestoreSelection.Listed(managedIndices)}"];
     }
 
     /// <param name="before">The definition's previous values, keyed by path, or null if the definition is new.</param>

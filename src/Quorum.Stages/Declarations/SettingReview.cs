@@ -33,14 +33,14 @@ internal sealed class SettingReview(SourceFile file, Version version)
         ("index.*", new("is an index setting", "move it to an index template")),
     ];
 
-    private readonly KnownSettings _known = KnownSettings.For(version.Major, version.Minor);
-    private readonly ChangeableSettings _changeable = ChangeableSettings.For(version);
+    private readonly KnownSettings _knownSettings = KnownSettings.For(version.Major, version.Minor);
+    private readonly ChangeableSettings _dynamicSettings = ChangeableSettings.For(version);
 
     /// <summary>
     /// Whether Quorum's lists of valid settings come from the minor version being deployed, such as 8.19. The patch number is ignored,
     /// because patch releases do not change existing settings.
     /// </summary>
-    private bool HasListsForThisVersion => _changeable.List.DistanceTo(version) == 0;
+    private bool HasListsForThisVersion => _dynamicSettings.List.DistanceTo(version) == 0;
 
     public IEnumerable<Definition> Read(JsonObject body)
     {
@@ -77,20 +77,20 @@ internal sealed class SettingReview(SourceFile file, Version version)
     /// <summary>Returns a problem if Elasticsearch is certain to reject the setting, and adds a warning if it might.</summary>
     private Problem? CheckForVersion(string name, JsonNode value)
     {
-        var format = _changeable.Find(name);
+        var format = _dynamicSettings.Find(name);
         if (format is not null) return CheckValue(name, value, format);
 
-        var isEverChangeable = ChangeableSettings.InAnyVersion(name);
-        if (IsOneOf(AlwaysStaticPatterns, name) && !isEverChangeable) return StaticSettingProblem;
-        if (!_known.Contains(name)) return CheckUnknown(name, value);
-        if (_known.AcceptsUnchecked(name)) return CheckModuleSetting(name);
+        var isEverDynamic = ChangeableSettings.InAnyVersion(name);
+        if (IsOneOf(AlwaysStaticPatterns, name) && !isEverDynamic) return StaticSettingProblem;
+        if (!_knownSettings.Contains(name)) return CheckUnknown(name, value);
+        if (_knownSettings.MatchesOnlyModulePattern(name)) return CheckModuleSetting(name);
 
-        var isCertainlyStatic = HasListsForThisVersion || (!isEverChangeable && version < ChangeableSettings.Newest);
+        var isCertainlyStatic = HasListsForThisVersion || (!isEverDynamic && version < ChangeableSettings.Newest);
         if (isCertainlyStatic) return StaticSettingProblem;
 
         file.Warn(
             value,
-            $"{name} {StaticSettingProblem.What} in Elasticsearch {_known.Version}, the closest version to yours that Quorum knows",
+            $"{name} {StaticSettingProblem.What} in Elasticsearch {_knownSettings.Version}, the closest version to yours that Quorum knows",
             $"if Elastic's reference for your version also lists the setting as static, {SetInImageHint}");
         return null;
     }
@@ -101,10 +101,10 @@ internal sealed class SettingReview(SourceFile file, Version version)
     /// </summary>
     private Problem? CheckModuleSetting(string name)
     {
-        var suggestion = _changeable.Suggest(name);
+        var suggestion = _dynamicSettings.Suggest(name);
         if (suggestion is not null) return new($"is not a setting of Elasticsearch {version}", $"did you mean {suggestion}?");
 
-        var hasSecurityList = _changeable.List.IsCompleteFor(version) && _changeable.CoversSecurity;
+        var hasSecurityList = _dynamicSettings.List.IsCompleteFor(version) && _dynamicSettings.CoversSecurity;
         if (!hasSecurityList || !ChangeableSettings.IsSecuritySetting(name)) return null;
 
         return new("is not a dynamic setting", $"check its spelling, or {SetInImageHint}");
@@ -116,15 +116,15 @@ internal sealed class SettingReview(SourceFile file, Version version)
         if (expected is null) return null;
         if (HasListsForThisVersion) return new("cannot have this value", $"write {expected}");
 
-        file.Warn(value, $"{name} cannot have this value in Elasticsearch {_known.Version}", $"write {expected}");
+        file.Warn(value, $"{name} cannot have this value in Elasticsearch {_knownSettings.Version}", $"write {expected}");
         return null;
     }
 
     private Problem? CheckUnknown(string name, JsonNode value)
     {
-        var list = _changeable.List;
-        var isRemoved = version > list.Version && _known.ExistedInOlderVersion(name);
-        if (!list.IsCompleteFor(version) && !isRemoved && !_known.IsMisspelt(name))
+        var list = _dynamicSettings.List;
+        var isRemoved = version > list.Version && _knownSettings.ExistedInOlderVersion(name);
+        if (!list.IsCompleteFor(version) && !isRemoved && !_knownSettings.IsMisspelt(name))
         {
             var warning = $"{name} is not in Quorum's list of settings, which comes from Elasticsearch {list.Version}";
             file.Warn(value, warning, $"check that Elasticsearch {version} has this setting");
@@ -132,7 +132,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         }
 
         var message = $"is not a setting of Elasticsearch {version}";
-        var nearest = _known.Nearest(name);
+        var nearest = _knownSettings.Nearest(name);
         return nearest is null ? new(message, "delete it") : new(message, $"did you mean {nearest}?");
     }
 }

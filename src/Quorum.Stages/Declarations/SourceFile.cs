@@ -38,7 +38,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
     /// <summary>Reports an error in a substring of a multi-line value, at the substring's own line if that line can be found.</summary>
     /// <param name="occurrenceIndex">The number of earlier occurrences of the substring in the value.</param>
-    public void RefusePart(JsonNode text, string substring, int occurrenceIndex, string problem, Remedy remedy)
+    public void RefuseSubstring(JsonNode text, string substring, int occurrenceIndex, string problem, Remedy remedy)
     {
         var lines = file.Lines.Skip(LineOf(text)!.Value - 1)
             .SelectMany(line => Enumerable.Repeat((int?)line.Number, line.Text.AsSpan().Count(substring)));

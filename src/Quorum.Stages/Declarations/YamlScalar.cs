@@ -22,7 +22,7 @@ internal static partial class YamlScalar
         var isQuotedOrBlock = tag is null && scalar.Style != ScalarStyle.Plain;
         if (isTaggedAsText || isQuotedOrBlock) return true;
 
-        var json = Json(scalar.Value);
+        var json = ToJsonLiteral(scalar.Value);
         if (json is null) return tag is null && !YamlNumber().IsMatch(scalar.Value);
 
         value = JsonNode.Parse(json);
@@ -46,7 +46,7 @@ internal static partial class YamlScalar
     };
 
     /// <returns>The JSON for a YAML null, boolean or number. Null if the value is a string, or a number that is out of range.</returns>
-    private static string? Json(string text) => text switch
+    private static string? ToJsonLiteral(string text) => text switch
     {
         "" or "~" or "null" or "Null" or "NULL" => "null",
         "true" or "True" or "TRUE" => "true",

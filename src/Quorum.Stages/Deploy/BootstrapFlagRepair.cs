@@ -55,10 +55,11 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
     private StageException UnknownUuidError(List<string> uuids)
     {
         var why = uuids is [] ? "no node reports a cluster UUID" : $"the nodes report different cluster UUIDs, {Words.List(uuids)}";
-        var store = ShellCommand.Of($"aws ssm put-parameter --region {context.Settings.Region} --type String --name {Name} --value UUID");
+        var putCommand =
+            ShellCommand.Of($"aws ssm put-parameter --region {context.Settings.Region} --type String --name {Name} --value UUID");
         return new(
             $"The SSM parameter {Name}, which records the cluster's UUID, is missing. Quorum cannot restore it, because {why}.",
-            $"store the cluster's UUID: {store}, then {Advice.Rerun}\n"
+            $"store the cluster's UUID: {putCommand}, then {Advice.Rerun}\n"
                 + $"to find the UUID, look for cluster.uuid in the log of a node that has your data ({Advice.Logs}); "
                 + $"if the cluster has never formed, replace UUID with the word {TaskSecrets.NotBootstrapped}");
     }

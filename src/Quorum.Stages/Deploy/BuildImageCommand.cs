@@ -38,7 +38,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     /// Whether later stages of this run change the cluster, as in Deploy. If so, BuildImage first checks that the run would not
     /// accidentally remove deployed changes that this checkout lacks.
     /// </summary>
-    public bool LeadsToTheCluster { get; init; }
+    public bool IsPartOfDeployment { get; init; }
 
     /// <summary>Whether the run skips <c>ProvisionInfra</c>, and therefore removes no resources from the stack.</summary>
     public bool SkipsTheStack { get; init; }
@@ -51,7 +51,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
 
         // If the checkout lacks commits that are already deployed, print that now, while the user can still cancel the deployment.
-        if (guarded.Removals is { } removals && await removals.DescribeRevertAsync(run.Cancellation) is { } revertNotice)
+        if (guarded.RemovalGuard is { } removals && await removals.DescribeRevertAsync(run.Cancellation) is { } revertNotice)
             run.Output.Say($"This deployment {RemovalGuard.RevertNoticePrefix} {revertNotice}.");
 
         var (outcome, image) = await BuildAsync(
@@ -60,7 +60,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
         run.Results.Built = image with { Kibana = kibana?.Value };
         await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
-        if (LeadsToTheCluster) outcome = await AnnounceAsync(run, image.Tag, outcome);
+        if (IsPartOfDeployment) outcome = await AnnounceAsync(run, image.Tag, outcome);
         return guarded.AddTo(outcome).WithKibana(kibana?.Outcome);
     }
 
@@ -71,7 +71,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
 
         var outcome = guarded.AddTo(await PreviewAsync(run, run.Image));
-        if (!LeadsToTheCluster || await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
+        if (!IsPartOfDeployment || await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
 
         return await AnnounceAsync(run, await run.Image.TagAsync(run.Cancellation), outcome);
     }
@@ -79,12 +79,12 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     /// <summary>First refuses an incomplete checkout, because the later checks would name only its symptoms.</summary>
     private GuardedRun CreateGuardedRun(CommandRun run, bool isPreview)
     {
-        var folders = LeadsToTheCluster ? SourceFolders.All(run.Settings) : SourceFolders.ImageFolders(run.Settings);
+        var folders = IsPartOfDeployment ? SourceFolders.All(run.Settings) : SourceFolders.ImageFolders(run.Settings);
         CheckoutReview.Of(run.Context).RequireComplete(folders);
         return new(run)
         {
             IsPreview = isPreview,
-            Removals = LeadsToTheCluster ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
+            RemovalGuard = IsPartOfDeployment ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
         };
     }
 
@@ -95,7 +95,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         foreach (var change in next.Changes(SkipsTheStack).Union(RestartCause.Of(next))) run.Output.Say($"change: {change}");
 
         // Every command prints this warning at its start. It is repeated for a job's summary, because nobody reads a green job's log.
-        if (Invocation.Current is { IsJob: true } && new Checkout(run.Settings.Root).Refusal() is { } ofGit) outcome = outcome.Warn(ofGit);
+        if (Invocation.Current is { IsGitHubJob: true } && new Checkout(run.Settings.Root).FindGitRefusal() is { } gitRefusal)
+            outcome = outcome.Warn(gitRefusal);
         return outcome.Warn(next.Warnings);
     }
 
@@ -104,7 +105,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         KeyValuePair<string, string>[] sourceFacts = [.. planned.Source.Facts, .. planned.Kibana?.Source.Facts ?? []];
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
         {
-            run.Context.Versions.RequireVersion();
+            run.Context.VersionCheck.RequireVersion();
             return StageOutcome.Planned(Name, $"would build, unless {AlreadyPushedMessage} ({LocalUpCommand.NotRunningMessage})")
                 .With(sourceFacts);
         }
@@ -137,14 +138,14 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
             var unchanged = StageOutcome.Unchanged(Name, AlreadyPushedMessage, [.. facts, ("digest", digest)]);
             built = new(unchanged, image with { Digest = digest });
         }
-        else if (input.WhyNoEngine is not null) built = Pack(planned.Settings, image, input.WhyNoEngine, facts);
+        else if (input.WhyNoEngine is not null) built = PackSimulatedImage(planned.Settings, image, input.WhyNoEngine, facts);
         else built = new(await BuildOnEngineAsync(run, planned, input, facts), image);
 
         return built with { Outcome = built.Outcome.With([.. planned.Source.Facts]).Warn(warnings) };
     }
 
     /// <summary>Packs the build context as an image without running the Dockerfile, because simulated nodes need only the files.</summary>
-    private StageRun<BuiltImage> Pack(QuorumSettings settings, BuiltImage image, string whyNoEngine, (string, string)[] facts)
+    private StageRun<BuiltImage> PackSimulatedImage(QuorumSettings settings, BuiltImage image, string whyNoEngine, (string, string)[] facts)
     {
         // The Dockerfile normally sets the version label, but it is not run for simulated nodes. Set the label here instead.
         var labels = Labels(settings, image);

@@ -57,7 +57,7 @@ public static class GivenSettings
     /// cluster, whose slots may differ.
     /// </summary>
     internal static IEnumerable<string> SlotProblems(QuorumSettings settings, IEnumerable<Command> commands) =>
-        commands.Any(command => command.DeploysAs is not null) ? RoleWarnings.Of(settings.Infra.Slots) : [];
+        commands.Any(command => command.DeployTarget is not null) ? RoleWarnings.Of(settings.Infra.Slots) : [];
 
     /// <summary>Returns the settings that have no effect because every node group overrides them.</summary>
     internal static IEnumerable<InputProblem> IneffectiveSettings(QuorumSettings settings, BuildInput input) =>
@@ -85,7 +85,7 @@ public static class GivenSettings
 
     private static IEnumerable<string> GitProblems(QuorumSettings settings)
     {
-        if (new Checkout(settings.Root).Refusal() is { } refusal)
+        if (new Checkout(settings.Root).FindGitRefusal() is { } refusal)
             yield return $"{refusal.What}, so Quorum cannot compare it with the deployed commit; {refusal.Remedy}";
     }
 

@@ -16,8 +16,8 @@ internal sealed record HistoryCommand : View
         await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
         await run.Context.RefuseWrongStackAsync(run.Cancellation);
         var (deployed, history) = await run.Context.Deployed.ReadRecordAsync(run.Cancellation);
-        if (history is { Damage: { } loss, Deployments: [] })
-            throw new StageException($"There is no history to show: {loss}.", Advice.Plan);
+        if (history is { Damage: { } damageReason, Deployments: [] })
+            throw new StageException($"There is no history to show: {damageReason}.", Advice.Plan);
 
         foreach (var line in history.Deployments.Reverse().SelectMany(LinesOf)) run.Output.Say(Redaction.Shared.Apply(line));
 

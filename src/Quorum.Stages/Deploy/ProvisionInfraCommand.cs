@@ -22,12 +22,12 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesStack;
 
-    public override string DeploysAs => Name;
+    public override string DeployTarget => Name;
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var context = run.Context;
-        await AllGuards.RequireAsync(new(run) { Removals = new(context, Confirm) }, GuardPoint.Provision);
+        await AllGuards.RequireAsync(new(run) { RemovalGuard = new(context, Confirm) }, GuardPoint.Provision);
         var restored = await new ParameterRepair(context, run.Progress).RunAsync(run.Cancellation);
 
         var guard = new SlotGuard(context);
@@ -58,7 +58,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var guarded = new GuardedRun(run) { IsPreview = true, Removals = new(run.Context, Confirm) { IsPreview = true } };
+        var guarded = new GuardedRun(run) { IsPreview = true, RemovalGuard = new(run.Context, Confirm) { IsPreview = true } };
         await AllGuards.RequireAsync(guarded, GuardPoint.Provision);
 
         var (outcome, changes) = StackUpdate.Preview(await guarded.StackPlanAsync());

@@ -21,7 +21,7 @@ internal sealed record PushToEcrCommand : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
-    public override string DeploysAs => Name;
+    public override string DeployTarget => Name;
 
     /// <exception cref="StageException">The push failed, or the image's scan findings block the deployment.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)

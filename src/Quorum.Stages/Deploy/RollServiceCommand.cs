@@ -37,7 +37,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
-    public override string DeploysAs => Name;
+    public override string DeployTarget => Name;
 
     /// <summary>
     /// Decides how to handle an interrupted rollback. If the checkout still has the configuration that was being rolled back, the
@@ -53,7 +53,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
             // The checkout has the faulty configuration, but Rollback was killed before it marked that configuration as faulty. Deploy
             // would therefore reapply it, so require the user to rerun Rollback first.
-            if (next.WouldBeRejected) return WorkHandling.Waits;
+            if (next.RollbackWouldReject) return WorkHandling.IsRefused;
         }
 
         return await base.HandleUnfinishedWorkAsync(run, earlier);
@@ -66,26 +66,27 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var users = new OwnUsers(cluster, run.Progress);
         var certificates = cluster.Renewal(run.Progress);
         var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
-        var guarded = new GuardedRun(run) { Removals = removals };
+        var guarded = new GuardedRun(run) { RemovalGuard = removals };
         var declarations = guarded.Declarations;
-        var early = new HeldRoll(run, cluster, declarations, removals);
+        var earlyDeclarations = new EarlyDeclarations(run, cluster, declarations, removals);
 
         // Run every check that is possible before any slot is changed.
-        await early.ApplyIfHaltedAsync(AllGuards.RequireAsync(guarded, GuardPoint.Rolling));
+        await earlyDeclarations.ApplyIfHaltedAsync(AllGuards.RequireAsync(guarded, GuardPoint.Rolling));
         var revertNotice = await removals.DescribeRevertAsync(run.Cancellation);
         await users.TryEnsureBeforeRollAsync(run.Cancellation);
         await AllGuards.RequireAsync(guarded, GuardPoint.FirstStop);
-        await early.ApplyLoginsAsync();
+        await earlyDeclarations.ApplyLoginsAsync();
 
         // Take a snapshot if this is an upgrade, then roll.
         var next = await NextDeployment.ReadAsync(run.Context, image.Tag, [.. PlannedNode.Of(cluster.Infra.Slots)], run.Cancellation);
         var upgrade = new UpgradeSnapshot(run.Context, cluster);
-        var snapshot = next.IsHeldBack ? [] : await early.ApplyIfHaltedAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
-        var renewed = await early.ApplyIfHaltedAsync(certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation));
+        var snapshot = next.IsHeldBack ? [] : await earlyDeclarations.ApplyIfHaltedAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
+        var renewed = await earlyDeclarations.ApplyIfHaltedAsync(
+            certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation));
         var rolling = next.IsHeldBack
             ? RollDuringRollbackAsync(run, new(next, cluster))
             : new NodeJournal(cluster).RecordAsync(next, () => RollAsync(run, cluster, image), run.Cancellation);
-        var (outcome, rolled) = await early.ApplyIfHaltedAsync(rolling);
+        var (outcome, rolled) = await earlyDeclarations.ApplyIfHaltedAsync(rolling);
         outcome = renewed.AddTo(outcome);
 
         // A new cluster's users and snapshot repositories can be set up only now that its nodes are running.
@@ -93,12 +94,12 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         outcome = guarded.AddTo(outcome).With([.. snapshot, .. await SetUpSnapshotsAsync(run, cluster)]);
 
         // The remaining steps need the updated nodes.
-        outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
-        outcome = await AfterRollAsync(rolled, ApplyDeclarationsAsync(outcome));
+        outcome = await WrapPostRollFailureAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
+        outcome = await WrapPostRollFailureAsync(rolled, ApplyDeclarationsAsync(outcome));
         var finalCluster = await RemoveLeavingSlotsAsync(run, cluster);
         (outcome, rolled) = await new SpotRoll(run, finalCluster).ReplaceSpotInstancesAsync(outcome, rolled);
-        outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, finalCluster, image, outcome));
-        outcome = await AfterRollAsync(rolled, new KeystoreCleanup(finalCluster).DeleteRemovedAsync(outcome, run.Cancellation));
+        outcome = await WrapPostRollFailureAsync(rolled, DeployKibanaAsync(run, finalCluster, image, outcome));
+        outcome = await WrapPostRollFailureAsync(rolled, new KeystoreCleanup(finalCluster).DeleteRemovedAsync(outcome, run.Cancellation));
         outcome = await AdviseAsync(run, finalCluster, outcome);
 
         run.Results.Store(new ReshapedCluster(finalCluster));
@@ -122,7 +123,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         }
 
         var bucket = await BackupCheck.ReadAsync(run.Context.Aws, run.Settings, cluster.Infra, run.Cancellation);
-        if (bucket.Error is { } unsafeBucket) facts.Add(new(StageOutcome.Warning, $"{unsafeBucket}; see {Advice.Verify}"));
+        if (bucket.Error is { } bucketError) facts.Add(new(StageOutcome.Warning, $"{bucketError}; see {Advice.Verify}"));
         return facts;
     }
 
@@ -131,7 +132,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var context = run.Context;
         var skipsTheStack = run.Results.Of<IReadOnlyList<InfraChange>>() is null;
         var removals = new RemovalGuard(context, Confirm) { IsPreview = true, SkipsTheStack = skipsTheStack };
-        var guarded = new GuardedRun(run) { IsPreview = true, Removals = removals };
+        var guarded = new GuardedRun(run) { IsPreview = true, RemovalGuard = removals };
 
         // Validate the files in cluster/ even if the embedded AWS is down.
         ClusterDeclarations.Read(run.Settings);
@@ -149,7 +150,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var kibana = await ClusterKibana.PlanAsync(context, cluster, run.Image, run.Cancellation);
         if (kibana is not null) text = $"{text.TrimEnd()}\nKibana: {kibana}";
 
-        var outcome = rolls || declared.Changes || kibana is not null
+        var outcome = rolls || declared.HasChanges || kibana is not null
             ? StageOutcome.Planned(Name, text.TrimEnd())
             : StageOutcome.Unchanged(Name, text.TrimEnd());
         return WithRevertNotice(guarded.AddTo(outcome), await removals.DescribeRevertAsync(run.Cancellation));
@@ -180,7 +181,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
             return await roll.RunAsync(Name, await ResizeGoalAsync(), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
 
         var goal = await cluster.Site.GoalAsync(image, run.Settings.ElasticsearchVersion, register: true, run.Cancellation);
-        var shape = new ShapeChange(run.Context, cluster).To(goal);
+        var shape = new ShapeChange(run.Context, cluster).TargetShape(goal);
         return await roll.ReshapeAsync(Name, shape, FollowUpGoalsAsync(), run.Progress, run.Cancellation);
 
         async IAsyncEnumerable<Goal> FollowUpGoalsAsync()
@@ -190,7 +191,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         Task<Goal> ResizeGoalAsync()
         {
-            foreach (var move in NewInstanceTypes.Describe(resizedSlots)) run.Progress.Report(new("reshape", move));
+            foreach (var resizeLine in NewInstanceTypes.Describe(resizedSlots)) run.Progress.Report(new("reshape", resizeLine));
 
             return types.GoalAsync(resizedSlots, image, run.Cancellation);
         }
@@ -221,13 +222,13 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     private static async Task<StageOutcome> AdviseAsync(
         CommandRun run, ProvisionedCluster cluster, StageOutcome outcome)
     {
-        var oldInstancesNote = await cluster.Site.OnOldInstancesAsync(run.Cancellation);
+        var oldInstancesNote = await cluster.Site.DescribeOldInstancesAsync(run.Cancellation);
         var keptVolumesNote = LeavingSlots.HowToDeleteVolumes(cluster.Infra);
         return outcome.Advising(oldInstancesNote).Advising(keptVolumesNote);
     }
 
     /// <summary>Marks a step's failure as having occurred after the roll, so that the smoke test still runs.</summary>
-    private static async Task<StageOutcome> AfterRollAsync(RolledCluster rolled, Task<StageOutcome> step)
+    private static async Task<StageOutcome> WrapPostRollFailureAsync(RolledCluster rolled, Task<StageOutcome> step)
     {
         try
         {

@@ -22,11 +22,11 @@ namespace Quorum.Destroying;
 /// <param name="Confirm">The cluster's name, which confirms the deletion without an interactive prompt.</param>
 internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 {
-    public override bool SharesFacts => false;
+    public override bool UsesFactCache => false;
 
     public override Effect Effect => Effect.ChangesStack;
 
-    public override bool TakesAllow => true;
+    public override bool AcceptsAllowOption => true;
 
     private string[] DataToDelete => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
@@ -39,7 +39,10 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         using var stack = await ClusterStack.OpenAsync(access, settings, canWrite: true, run.Progress, run.Cancellation);
         await stack.RepairAsync(run.Cancellation);
 
-        var teardown = new Teardown(stack, DataToDelete, run.Progress) { AreNamesChecked = run.Work.Resumed?.Matches(Finish) == true };
+        var teardown = new Teardown(stack, DataToDelete, run.Progress)
+        {
+            AreNamesChecked = run.Work.Resumed?.Matches(ResumeCommand) == true
+        };
         if (teardown.WithoutAStack is { } noStackOutcome)
         {
             await ListRemainingResourcesAsync(run, stack.State.Graph, kept: [], "remains");
@@ -63,12 +66,12 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await teardown.PrepareAsync(plan, run.Cancellation);
         try
         {
-            await run.Work.BeforeWriteAsync(Change.Lasts);
+            await run.Work.BeforeWriteAsync(Change.Lasting);
             await RecordIntentAsync(context, stack.State.Graph, plan, run.Cancellation);
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
             await teardown.EmptyBucketsAsync(plan, run.Cancellation);
 
-            if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(Overlaps.DeletingDataMarker);
+            if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(WorkConditions.DeletingDataMarker);
             var outcome = await teardown.RunAsync(plan, run.Cancellation);
 
             await RecordResultAsync(context, plan, run.Cancellation);
@@ -154,7 +157,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     private static async Task ListForeignResourcesAsync(CommandRun run, ResourceGraph stack)
     {
         var aws = run.Context.Aws;
-        var resources = await new ForeignResources(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
+        var resources = await new ForeignResources(aws.Ecs, aws.SigningClient, run.Settings.Infra, stack, run.Cancellation).FindAsync();
         if (resources.Count > 0) run.Output.Say("Quorum did not create these resources, but they are deleted with the cluster:");
         foreach (var resource in resources) run.Output.Say($"  {resource}");
 

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 namespace Quorum.Destroying;
 
 /// <summary>A resource of the cluster that remains after Destroy.</summary>
-internal sealed record RemainingResource(string What, string Price)
+internal sealed record RemainingResource(string Description, string Price)
 {
     /// <summary>
     /// Whether the resource holds data from which the cluster could be redeployed, as a data volume or the snapshot bucket does.

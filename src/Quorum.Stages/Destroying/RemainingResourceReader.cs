@@ -29,7 +29,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
     /// deleted.</param>
     public async Task<List<RemainingResource>> ReadAsync(ResourceGraph stack, IReadOnlyList<string> keptUrns)
     {
-        Product[] products = [Product.VolumeGiB, Product.VolumeIops, Product.VolumeMiBs, Product.Key];
+        Product[] products = [Product.VolumeGiB, Product.VolumeIops, Product.VolumeThroughput, Product.Key];
         var prices = await Prices.ForAsync(Settings, context.Clock, products, cancellation);
         return
         [

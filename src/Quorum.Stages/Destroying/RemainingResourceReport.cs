@@ -17,7 +17,7 @@ internal sealed class RemainingResourceReport(QuorumSettings settings, List<Rema
     public IEnumerable<string> List(string verb)
     {
         yield return $"What {verb} of {settings.ClusterName}:";
-        foreach (var resource in remaining) yield return $"  {resource.What}: {resource.Price}";
+        foreach (var resource in remaining) yield return $"  {resource.Description}: {resource.Price}";
         if (Bucket is { } bucket) yield return $"  any backups in s3://{bucket.Name}/{BackupPattern}: {RemainingResourceReader.PriceOfS3}";
 
         yield return "  any task definitions in ECS: free";
@@ -54,18 +54,18 @@ internal sealed class RemainingResourceReport(QuorumSettings settings, List<Rema
     {
         if (Bucket is not { } bucket) return [];
 
-        var command = IsLocal ? DeletionOnDisk(bucket) : DeletionInS3(bucket);
+        var command = IsLocal ? DiskDeleteCommand(bucket) : S3DeleteCommand(bucket);
         const string warning = "The snapshots in the backup bucket are the last copy of the data. "
             + "If you are sure that nobody will ever need them, run this command as the bucket's owner to delete them:";
         return ["", warning, $"  {command}"];
     }
 
-    private ShellCommand DeletionInS3(BackupBucket bucket) =>
+    private ShellCommand S3DeleteCommand(BackupBucket bucket) =>
         ShellCommand.Of($"aws s3 rm s3://{bucket.Name}/{settings.ClusterName}/ --recursive")
             .With("--exclude", "*", "--include", Path.GetFileName(BackupPattern))
             .With("--region", bucket.Region);
 
-    private ShellCommand DeletionOnDisk(BackupBucket bucket)
+    private ShellCommand DiskDeleteCommand(BackupBucket bucket)
     {
         var localBucket = Path.GetRelativePath(settings.Root, Path.Combine(settings.LocalBackupFolder, bucket.Name));
         var folders = $"{localBucket.Replace('\\', '/')}/{BackupPattern}";

@@ -13,11 +13,11 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> descri
     private const char NonBreakingSpace = '\u00a0';
     private const string ColumnSeparator = "  ", Indent = "    ";
 
-    private static readonly MarkdownPipeline Syntax = new MarkdownPipelineBuilder().UsePipeTables().Build();
+    private static readonly MarkdownPipeline Pipeline = new MarkdownPipelineBuilder().UsePipeTables().Build();
 
     public string Render(string markdown)
     {
-        var document = Markdown.Parse(markdown, Syntax);
+        var document = Markdown.Parse(markdown, Pipeline);
         var lines = Lines(document, Math.Min(columns, MaxWidth));
         return string.Concat(lines.Select(line => line.Replace(NonBreakingSpace, ' ').TrimEnd() + "\n"));
     }
@@ -28,8 +28,8 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> descri
         ParagraphBlock paragraph => Wrap(Text(paragraph.Inline), width),
         FencedCodeBlock { Info: "mermaid" } diagram => Wrap(Description(diagram), width),
         CodeBlock code => code.Lines.ToString().Split('\n').Select(line => Indent + line),
-        Table table => Rows([.. table.Cast<TableRow>().Select(Cells)], width),
-        ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => Item(item, list.IsOrdered, width)),
+        Table table => TableLines([.. table.Cast<TableRow>().Select(Cells)], width),
+        ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => ListItemLines(item, list.IsOrdered, width)),
         ContainerBlock blocks => JoinBlocks(blocks.Select(each => Lines(each, width))),
         _ => [],
     };
@@ -60,7 +60,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> descri
     private string Cell(TableCell cell) =>
         string.Concat(cell.OfType<LeafBlock>().Select(leaf => Text(leaf.Inline))).Trim();
 
-    private IEnumerable<string> Item(ListItemBlock item, bool isOrdered, int width)
+    private IEnumerable<string> ListItemLines(ListItemBlock item, bool isOrdered, int width)
     {
         var mark = isOrdered ? $"{item.Order}. " : "• ";
         var indent = new string(' ', mark.Length);
@@ -68,7 +68,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> descri
     }
 
     /// <summary>Lays a table out in columns if they fit. Otherwise each row becomes a paragraph.</summary>
-    private static IEnumerable<string> Rows(string[][] rows, int width)
+    private static IEnumerable<string> TableLines(string[][] rows, int width)
     {
         var header = rows[0];
         var widths = header.Select((_, column) => WidthOf(column)).ToArray();

@@ -25,7 +25,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     /// Cleans up when the rerun of an interrupted drill fails, for example by unpausing the node that the drill had paused.
     /// </summary>
     /// <returns>Always false, because no work is left after the cleanup. A failed cleanup throws.</returns>
-    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
+    public override async Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure)
     {
         var targetedSlots = run.Work.Resumed?.Goal?.Split(' ') ?? [];
         await new Strikes(run.Context.Aws.Ec2, run.Settings).MendAsync(ReadKind(), targetedSlots);

@@ -20,14 +20,14 @@ internal sealed class DrillExercise(
     private static readonly TimeSpan FaultDuration = TimeSpan.FromSeconds(45);
 
     /// <summary>Writes before the damage, so that there is something to lose, and after it.</summary>
-    private static readonly TimeSpan Before = TimeSpan.FromSeconds(3), CoolDownTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(3), CoolDownTime = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Time for the effect to show: Elasticsearch checks disks every 30 s, ECS notices a lost instance within about a minute.
     /// </summary>
     private static readonly TimeSpan EffectTimeout = TimeSpan.FromMinutes(3);
 
-    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(15), Poll = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(15), PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly string _slotNames = string.Join(", ", slots);
 
@@ -49,10 +49,10 @@ internal sealed class DrillExercise(
         // Enough indices that every slot holds a copy: damaging a node without one proves little, and its full disk blocks nothing.
         var proofOptions = new ProofOptions { Indices = Math.Max(2, nodeCount), Outages = Outages };
         await using var proof = await WriterProof.StartAsync(client, proofOptions, clock, cancellation, steps);
-        var started = await NodeStartTimesAsync(cancellation);
-        await clock.Delay(Before, cancellation);
+        var startTimes = await NodeStartTimesAsync(cancellation);
+        await clock.Delay(WarmUpTime, cancellation);
         stepProgress.Report(new(_slotNames, $"{kind.Name()} drill: injecting the fault"));
-        var (noticed, faultDuration) = await InjectFaultAsync(started, stepProgress, cancellation);
+        var (effect, faultDuration) = await InjectFaultAsync(startTimes, stepProgress, cancellation);
         var removedAt = clock.Now;
         stepProgress.Report(new(_slotNames, "waiting until all nodes are back and the cluster is green"));
         await WaitForRecoveryAsync(cancellation);
@@ -61,7 +61,7 @@ internal sealed class DrillExercise(
         stepProgress.Report(new("write proof", "reading every acknowledged document from every copy"));
         var proofResult = await proof.FinishAsync(cancellation);
         var result = new DrillResult(
-            kind.Name(), slots, noticed, faultDuration.TotalSeconds, Math.Round(recoveryTime.TotalSeconds, 1), _minNodesSeen, proofResult);
+            kind.Name(), slots, effect, faultDuration.TotalSeconds, Math.Round(recoveryTime.TotalSeconds, 1), _minNodesSeen, proofResult);
         return proofResult.Proved
             ? result
             : throw new StageException(
@@ -80,19 +80,19 @@ internal sealed class DrillExercise(
     }
 
     // Whatever happens in between, the damage is undone.
-    private async Task<(string Noticed, TimeSpan Held)> InjectFaultAsync(
-        IReadOnlyDictionary<string, DateTimeOffset?> started, IProgress<StageProgress> stepProgress, CancellationToken cancellation)
+    private async Task<(string Effect, TimeSpan Held)> InjectFaultAsync(
+        IReadOnlyDictionary<string, DateTimeOffset?> startTimes, IProgress<StageProgress> stepProgress, CancellationToken cancellation)
     {
         try
         {
             _injectedAt = clock.Now;
             await faultInjector.StrikeAsync(kind, slots, cancellation);
-            var noticed = await WaitForEffectAsync(started, cancellation);
-            stepProgress.Report(new(_slotNames, noticed));
-            if (!IsPersistentFault) return (noticed, TimeSpan.Zero);
+            var effect = await WaitForEffectAsync(startTimes, cancellation);
+            stepProgress.Report(new(_slotNames, effect));
+            if (!IsPersistentFault) return (effect, TimeSpan.Zero);
             var remainingTime = _injectedAt + FaultDuration - clock.Now;
             if (remainingTime > TimeSpan.Zero) await clock.Delay(remainingTime, cancellation);
-            return (noticed, clock.Now - _injectedAt);
+            return (effect, clock.Now - _injectedAt);
         }
         finally
         {
@@ -101,9 +101,9 @@ internal sealed class DrillExercise(
     }
 
     /// <returns>The effect in words.</returns>
-    private async Task<string> WaitForEffectAsync(IReadOnlyDictionary<string, DateTimeOffset?> started, CancellationToken cancellation)
+    private async Task<string> WaitForEffectAsync(IReadOnlyDictionary<string, DateTimeOffset?> startTimes, CancellationToken cancellation)
     {
-        await foreach (var _ in new Wait("the drill to take effect", EffectTimeout, Poll, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait("the drill to take effect", EffectTimeout, PollInterval, clock).PollsAsync(cancellation))
         {
             await HealthAsync(cancellation);
             try
@@ -115,7 +115,8 @@ internal sealed class DrillExercise(
                 // Each slot's node has a new process, so the old one was really gone.
                 if (!IsPersistentFault
                     && await NodeStartTimesAsync(cancellation) is var newTimes
-                    && Array.TrueForAll(slots, slot => newTimes.GetValueOrDefault(slot) is { } at && at != started.GetValueOrDefault(slot)))
+                    && Array.TrueForAll(
+                        slots, slot => newTimes.GetValueOrDefault(slot) is { } at && at != startTimes.GetValueOrDefault(slot)))
                     return $"{_slotNames} restarted";
             }
             catch (ElasticsearchException)
@@ -137,7 +138,9 @@ internal sealed class DrillExercise(
     private async Task WaitForRecoveryAsync(CancellationToken cancellation)
     {
         Elasticsearch.ClusterHealth? health = null;
-        if (await new Wait("all nodes and a green cluster", RecoveryTimeout, Poll, clock).UntilAsync(IsWholeAsync, cancellation)) return;
+        if (await new Wait("all nodes and a green cluster", RecoveryTimeout, PollInterval, clock)
+            .UntilAsync(HasRecoveredAsync, cancellation))
+            return;
         var state = health is null
             ? "it does not respond"
             : $"{health.Status.ToString().ToLowerInvariant()}, {health.NumberOfNodes} of {nodeCount} nodes, "
@@ -146,7 +149,7 @@ internal sealed class DrillExercise(
             $"The cluster has not recovered {RecoveryTimeout.TotalMinutes:0} min after the drill: {state}.",
             $"{Advice.Status}, then GET /_cluster/allocation/explain");
 
-        async Task<bool> IsWholeAsync() =>
+        async Task<bool> HasRecoveredAsync() =>
             (health = await HealthAsync(cancellation)) is { Status: HealthStatus.Green }
             && health.NumberOfNodes == nodeCount
             && (kind != DrillKind.Disk || await CountBlockedIndicesAsync(cancellation) == 0);

@@ -16,7 +16,7 @@ internal sealed class CheckoutReview(StageContext context)
 
     private string Root => context.Settings.Root;
 
-    public static CheckoutReview Of(StageContext context) => context.Part(() => new CheckoutReview(context));
+    public static CheckoutReview Of(StageContext context) => context.GetOrCreate(() => new CheckoutReview(context));
 
     /// <exception cref="HeldBackException">Content of these folders is missing.</exception>
     public void RequireComplete(string[] folders)
@@ -24,7 +24,7 @@ internal sealed class CheckoutReview(StageContext context)
         if (DescribeMissing(folders) is not { } missing) return;
 
         var remedy = missing.Remedy.Then($"then {Advice.Rerun}");
-        throw new HeldBackException($"This checkout cannot be deployed, because {missing.What}", remedy) { IsIncomplete = true };
+        throw new HeldBackException($"This checkout cannot be deployed, because {missing.What}", remedy) { IsCheckoutIncomplete = true };
     }
 
     /// <returns>What these folders lack, as a clause that can follow the word "because". Null if they are complete.</returns>
@@ -37,7 +37,7 @@ internal sealed class CheckoutReview(StageContext context)
         if (problems.Count > MaxPathsNamed) lines += $"\n  and {problems.Count - MaxPathsNamed} more";
 
         var remedy = Remedy.Join(problems.Select(problem => problem.Remedy).DistinctBy(fix => fix.ToString()));
-        if (Invocation.Current is { IsJob: true }) remedy = remedy.Then($"for a job's checkout, see {Advice.Docs("workflows")}");
+        if (Invocation.Current is { IsGitHubJob: true }) remedy = remedy.Then($"for a job's checkout, see {Advice.Docs("workflows")}");
         return new($"some files cannot be read:{lines}", remedy);
     }
 
@@ -77,7 +77,7 @@ internal sealed class CheckoutReview(StageContext context)
         if (Path.Exists(Path.Combine(Root, folder)) || GitPaths.RepositoryRootOf(Root) is not { } repositoryRoot) return null;
 
         var isSparse = File.Exists(Path.Combine(repositoryRoot, GitPaths.DotGit, "info", "sparse-checkout"));
-        return isSparse && new Checkout(Root).Refusal() is { } refusal
+        return isSparse && new Checkout(Root).FindGitRefusal() is { } refusal
             ? new($"{folder} is absent from this sparse checkout, and {refusal.What}", refusal.Remedy)
             : null;
     }

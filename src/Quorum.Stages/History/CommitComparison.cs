@@ -14,10 +14,10 @@ internal static class CommitComparison
     public static string? WhyEdited(QuorumSettings settings)
     {
         var main = MainBranch.Of(settings);
-        if (main.IsCheckedOut || main.IsPreviewed || DeployedCommit.HasCommandLineOverrides) return null;
+        if (main.IsCheckedOut || main.IsPullRequestToMain || DeployedCommit.HasCommandLineOverrides) return null;
 
         var checkout = new Checkout(settings.Root);
-        if (checkout.Head() is not { } head) return checkout.Refusal()?.What;
+        if (checkout.Head() is not { } head) return checkout.FindGitRefusal()?.What;
 
         try
         {

@@ -25,10 +25,10 @@ internal sealed class Configuration(QuorumSettings settings)
     /// <summary>What is missing from each of a commit's folders. Reading a manifest of such a folder throws.</summary>
     public ILookup<string, Problem>? UnreadableFolders { get; init; }
 
-    public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(Complete(SourceFolders.Definitions));
+    public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(RequireReadable(SourceFolders.Definitions));
 
     public Manifest Stack =>
-        field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.OfInfra(Complete(SourceFolders.Infra).Root)]);
+        field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.OfInfra(RequireReadable(SourceFolders.Infra).Root)]);
 
     public Manifest Nodes => field ??= NodesOn(PlannedNode.Of(settings.Infra.Slots));
 
@@ -39,11 +39,13 @@ internal sealed class Configuration(QuorumSettings settings)
         field ??= new(Declared.Select(each => (new Item(ItemKind.Definition, $"{each.Id}"), Manifest.HashPrefix + each.Hash)));
 
     public Manifest Kibana =>
-        field ??= new(settings.Kibana ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(Complete(SourceFolders.Kibana))] : []);
+        field ??= new(settings.Kibana
+            ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(RequireReadable(SourceFolders.Kibana))]
+            : []);
 
     public Manifest FullManifest => Manifest.Join(Stack, Nodes, Definitions, Kibana);
 
-    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(Complete(SourceFolders.Nodes))];
+    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(RequireReadable(SourceFolders.Nodes))];
 
     /// <summary>
     /// Lists the settings and file hashes of the given nodes. The caller supplies the nodes because, if <c>ProvisionInfra</c> is skipped,
@@ -59,7 +61,7 @@ internal sealed class Configuration(QuorumSettings settings)
 
     public static Item BaseImagePinItem(string product) => new(ItemKind.Setting, $"the pinned base image of {product}");
 
-    private QuorumSettings Complete(string folder) =>
+    private QuorumSettings RequireReadable(string folder) =>
         Problem.ToException(UnreadableFolders?[folder] ?? []) is { } missing ? throw missing : settings;
 
     /// <summary>Lists the stack settings whose changes take full effect only after a roll.</summary>

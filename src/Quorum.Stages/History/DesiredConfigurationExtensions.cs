@@ -14,7 +14,7 @@ internal static class DesiredConfigurationExtensions
         /// The configuration that the checkout declares. It is read only once, so that a file edited during the roll is not recorded as
         /// deployed.
         /// </summary>
-        public Configuration Desired => context.Part(() => new Configuration(context.Settings));
+        public Configuration Desired => context.GetOrCreate(() => new Configuration(context.Settings));
 
         /// <summary>Returns the version of each of the team's current secure settings, without decrypting any value.</summary>
         public async Task<Dictionary<string, long>> SecretVersionsAsync(CancellationToken cancellation)

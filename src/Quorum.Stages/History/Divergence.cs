@@ -29,12 +29,12 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     /// Whether the last deployment included uncommitted edits from this same checkout. Reverting such edits needs no confirmation, unless
     /// that would re-enable a disabled user.
     /// </summary>
-    public bool IsOfOwnEdits { get; private init; }
+    public bool IsFromOwnEdits { get; private init; }
 
     /// <summary>Returns the reason why the checkout may lack deployed changes, or null if it has them all.</summary>
-    /// <param name="isMainsWorkflow">Whether this run is a GitHub workflow on the main branch.</param>
+    /// <param name="isMainWorkflow">Whether this run is a GitHub workflow on the main branch.</param>
     /// <param name="nextCommand">The command that the user should run after getting the missing changes.</param>
-    public static Divergence? Between(DeployedCommit deployed, string root, bool isMainsWorkflow, Advice nextCommand)
+    public static Divergence? Between(DeployedCommit deployed, string root, bool isMainWorkflow, Advice nextCommand)
     {
         var checkout = new Checkout(root);
         var newest = deployed.Newest;
@@ -45,9 +45,9 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         var head = checkout.Head();
         if (head is null)
         {
-            if (checkout.Refusal() is { } refusal) return FromGitError(refusal);
+            if (checkout.FindGitRefusal() is { } refusal) return FromGitError(refusal);
 
-            return isMainsWorkflow
+            return isMainWorkflow
                 ? null
                 : PossiblyOlder(
                     $"this folder has no git history, so Quorum cannot tell whether it includes {commitText}",
@@ -57,13 +57,13 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         if (checkout.HeadContains(newest.Id))
             return deployed.EditedIn is null
                 ? null
-                : OfEdits(deployed, checkout, isMainsWorkflow, deployed.IsReproducibleIn(root), nextCommand);
+                : OfEdits(deployed, checkout, isMainWorkflow, deployed.IsReproducibleIn(root), nextCommand);
 
         var isFromMain = deployed is { Base: null, EditedIn: null };
         var isOlder = newest.IsNewerThan(checkout) && (isFromMain || checkout.IsHeadAncestorOf(newest.Id));
-        if (isOlder && (!isMainsWorkflow || checkout.IsHeadAncestorOf(newest.Id) || checkout.IsShallow()))
+        if (isOlder && (!isMainWorkflow || checkout.IsHeadAncestorOf(newest.Id) || checkout.IsShallow()))
         {
-            var fix = isMainsWorkflow && isFromMain
+            var fix = isMainWorkflow && isFromMain
                 ? "to keep the deployed changes, do nothing: the newer commit stays deployed"
                 : UpdateAdvice();
             return PossiblyOlder($"commit {Checkout.ShortId(head)} is older than {commitText}", fix);
@@ -71,7 +71,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
 
         // A shallow clone cannot prove that it contains the deployed commit. Assume that it does if both commits are from the main branch:
         // a checkout with an older commit date was already caught above.
-        if (checkout.IsShallow() && isMainsWorkflow && isFromMain) return null;
+        if (checkout.IsShallow() && isMainWorkflow && isFromMain) return null;
 
         var mergeBase = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
         if (mergeBase is null && checkout.IsShallow())
@@ -80,7 +80,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
                 $"get the history ({ShellCommand.Of("git fetch --unshallow")}; in a workflow, fetch-depth: 0), then {nextCommand}";
             return new($"this clone is shallow and lacks {commitText}", unshallowAdvice)
             {
-                NeededConfirmInOlderReleases = !isMainsWorkflow,
+                NeededConfirmInOlderReleases = !isMainWorkflow,
                 MayBeOlder = true,
             };
         }
@@ -89,27 +89,27 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         // means that the history was rewritten.
         var diverged = new Divergence($"this checkout does not contain {commitText}", UpdateAdvice())
         {
-            NeededConfirmInOlderReleases = !isMainsWorkflow,
+            NeededConfirmInOlderReleases = !isMainWorkflow,
         };
-        return mergeBase is not null || isMainsWorkflow ? diverged.WithCommitsToSearch(checkout, mergeBase) : diverged;
+        return mergeBase is not null || isMainWorkflow ? diverged.WithCommitsToSearch(checkout, mergeBase) : diverged;
 
         // Container jobs often run where git refuses to work. They are trusted as long as only commits of the main branch are deployed.
         Divergence? FromGitError(Problem cause)
         {
-            var hasForeignEdits = isMainsWorkflow ? deployed.EditedIn is not null : !deployed.IsReproducibleIn(root);
+            var hasForeignEdits = isMainWorkflow ? deployed.EditedIn is not null : !deployed.IsReproducibleIn(root);
             var mayBeAHotfix = hasForeignEdits || deployed.Base is not null;
-            if (isMainsWorkflow && !mayBeAHotfix) return null;
+            if (isMainWorkflow && !mayBeAHotfix) return null;
 
             var why = $"{cause.What}, so Quorum cannot tell whether it includes {commitText}";
             return new(why, cause.Remedy.Then($"then {nextCommand}"))
             {
-                NeededConfirmInOlderReleases = !isMainsWorkflow,
+                NeededConfirmInOlderReleases = !isMainWorkflow,
                 MayBeOlder = !mayBeAHotfix,
             };
         }
 
         // With a detached HEAD, git pull does not work.
-        string UpdateAdvice() => (isMainsWorkflow, isFromMain, checkout.IsOnABranch()) switch
+        string UpdateAdvice() => (isMainWorkflow, isFromMain, checkout.IsOnABranch()) switch
         {
             (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch "
                 + $"(Quorum also recognises the changes after a squash merge)",
@@ -122,17 +122,17 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     private static Divergence PossiblyOlder(string why, Remedy fix) =>
         new(why, fix) { NeededConfirmInOlderReleases = true, MayBeOlder = true };
 
-    private static Divergence OfEdits(DeployedCommit deployed, Checkout checkout, bool isMainsWorkflow, bool areOwn, Advice nextCommand)
+    private static Divergence OfEdits(DeployedCommit deployed, Checkout checkout, bool isMainWorkflow, bool areOwn, Advice nextCommand)
     {
-        areOwn &= !isMainsWorkflow;
-        var fix = isMainsWorkflow
+        areOwn &= !isMainWorkflow;
+        var fix = isMainWorkflow
             ? "to keep the deployed changes, ask whoever deployed them to commit and push them (options go in the profile)"
             : $"have the deployed changes committed and pushed (options go in the profile), get them ({GitPull}), then {nextCommand}";
         var checkoutLabel = areOwn ? "this checkout" : "another checkout";
         var why = $"it could undo changes that are deployed but not in git. "
             + $"The last deployment ran from {checkoutLabel} at commit {deployed.Commit}, with uncommitted edits or command-line options "
             + "(ignored files and environment variables count too)";
-        return new Divergence(why, fix) { NeededConfirmInOlderReleases = !isMainsWorkflow, IsOfOwnEdits = areOwn }
+        return new Divergence(why, fix) { NeededConfirmInOlderReleases = !isMainWorkflow, IsFromOwnEdits = areOwn }
             .WithCommitsToSearch(checkout, deployed.Newest.Id);
     }
 

@@ -20,13 +20,13 @@ internal static class FileHash
         while (reader.ReadLine() is { } line)
         {
             if (path == PluginList.FileName) line = line.Split(" #")[0].Trim();
-            if (Counts(line.TrimStart(), commentMark)) hash.AppendData(Encoding.Latin1.GetBytes($"{line}\n"));
+            if (IsSignificant(line.TrimStart(), commentMark)) hash.AppendData(Encoding.Latin1.GetBytes($"{line}\n"));
         }
 
         return Manifest.Hash(Convert.ToHexString(hash.GetCurrentHash()));
     }
 
-    private static bool Counts(string line, string commentMark) =>
+    private static bool IsSignificant(string line, string commentMark) =>
         line is ['#', '!', ..] || (line.Length > 0 && !line.StartsWith(commentMark, StringComparison.Ordinal));
 
     private static string? CommentMarkOf(string path) => Path.GetExtension(path) switch

@@ -11,9 +11,9 @@ namespace Quorum.History;
 /// Finds deployed changes that this checkout would undo, by comparing the deployed state, the checkout and their common history. This class
 /// is read-only.
 /// </summary>
-/// <param name="isMainsWorkflow">Whether a workflow is running on the main branch, or is previewing a merge into it.</param>
+/// <param name="isMainWorkflow">Whether a workflow is running on the main branch, or is previewing a merge into it.</param>
 /// <param name="command">The command that an error message tells the user to run again.</param>
-internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainsWorkflow, Advice command) : IDisposable
+internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainWorkflow, Advice command) : IDisposable
 {
     private readonly PastConfigurations _pastConfigurations = new(context.Settings);
     private readonly Dictionary<DeployedCommit, Divergence?> _divergences = [];
@@ -25,7 +25,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
     {
-        if (DivergenceFrom(Deployed.Stack?.Commit) is not { IsOfOwnEdits: false } divergence) return [];
+        if (DivergenceFrom(Deployed.Stack?.Commit) is not { IsFromOwnEdits: false } divergence) return [];
 
         var stack = (await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation)).Graph;
         var removals = ThreeWayComparison.UndoneChanges(
@@ -33,7 +33,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
             _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => Removals.OfStack(stack, earlier.Settings.Infra)),
             (removal, then) => !then.Exists(each => each.Key == removal.Key));
         var undone = UndoneChanges(Deployed.Stack, earlier => earlier.Stack).SelectMany(part => part.Removals);
-        return [new(divergence, [.. removals, .. undone]) { IsOfStack = true }];
+        return [new(divergence, [.. removals, .. undone]) { AffectsStack = true }];
     }
 
     public List<ForeignChanges> OfImages() =>
@@ -56,7 +56,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
         ForeignChanges ChangesFor(Divergence divergence)
         {
-            var candidates = (removals ?? []).Where(removal => !divergence.IsOfOwnEdits || removal.Verb == Removal.ReEnableVerb);
+            var candidates = (removals ?? []).Where(removal => !divergence.IsFromOwnEdits || removal.Verb == Removal.ReEnableVerb);
             var pastDefinitions = _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Declared);
             return new(
                 divergence, ThreeWayComparison.UndoneChanges(candidates, pastDefinitions, (removal, then) => removal.IsDeclaredBy!(then)))
@@ -111,7 +111,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
         // Compare the checkout with the commit that is deployed now. Ignore any newer commit that was deployed earlier, because its changes
         // have already been reverted.
-        if (DivergenceFrom(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } divergence || IsDeliberateRevert(divergence))
+        if (DivergenceFrom(commit with { WentBackFrom = null }) is not { IsFromOwnEdits: false } divergence
+            || IsDeliberateRevert(divergence))
             return [];
         if (_pastConfigurations.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
@@ -126,7 +127,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     private bool IsDeliberateRevert(Divergence divergence)
     {
-        if (!RunTrigger.IsManual(Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable)) return false;
+        if (!RunTrigger.IsManual(Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable)) return false;
         if (divergence.MayBeOlder) return true;
 
         var checkout = new Checkout(context.Settings.Root);
@@ -138,11 +139,12 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     /// </summary>
     private bool IsFromCommandLine(Item item)
     {
-        if (isMainsWorkflow || item.Kind is not (ItemKind.Setting or ItemKind.GroupSetting)) return false;
+        if (isMainWorkflow || item.Kind is not (ItemKind.Setting or ItemKind.GroupSetting)) return false;
 
         var name = item.Name.Split('.')[0];
-        var typed = Invocation.Current?.ConfigurationOptions(Advice.Deploy) ?? [];
-        return typed.Any(option => option.Name == $"--{InputProblem.Kebab(name)}" || $"{option.Name} {option.Value}".Contains($"{name}="));
+        var commandLineOptions = Invocation.Current?.ConfigurationOptions(Advice.Deploy) ?? [];
+        return commandLineOptions.Any(option =>
+            option.Name == $"--{InputProblem.Kebab(name)}" || $"{option.Name} {option.Value}".Contains($"{name}="));
     }
 
     private Divergence? DivergenceFrom(DeployedCommit? commit)
@@ -150,7 +152,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (commit is null) return null;
         if (_divergences.TryGetValue(commit, out var known)) return known;
 
-        var divergence = Divergence.Between(commit, context.Settings.Root, isMainsWorkflow, command);
+        var divergence = Divergence.Between(commit, context.Settings.Root, isMainWorkflow, command);
         if (divergence is not null && MainBranch.Of(context.Settings).NamingAdvice is { } namingAdvice)
             divergence = divergence with { Remedy = Remedy.Join([namingAdvice, divergence.Remedy]) };
         return _divergences[commit] = divergence;

@@ -5,7 +5,7 @@ namespace Quorum.History;
 /// </summary>
 internal sealed record ForeignChanges(Divergence Divergence, List<Removal> Removals)
 {
-    public bool IsOfStack { get; init; }
+    public bool AffectsStack { get; init; }
 
     /// <summary>
     /// True if Elasticsearch could not be queried. The deployment may then remove more users, templates or policies than are listed.

@@ -9,7 +9,7 @@ namespace Quorum.History;
 internal sealed class HeldBackException(string message, Remedy remedy) : StageException(message, remedy)
 {
     /// <summary>True if the cause is instead that files of the checkout cannot be read. The job then changes no login.</summary>
-    public bool IsIncomplete { get; init; }
+    public bool IsCheckoutIncomplete { get; init; }
 
     /// <summary>Searches an exception and its inner exceptions for a <c>HeldBackException</c>. Returns null if there is none.</summary>
     public static HeldBackException? FindIn(Exception? failure) =>

@@ -22,7 +22,7 @@ internal sealed record NextDeployment(
     /// True if running Rollback now would mark this checkout's node configuration as faulty ("rejected"). False if the configuration
     /// already has that mark.
     /// </summary>
-    public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
+    public bool RollbackWouldReject => Record.Deployed.Rejected?.Content != Content
         && Record.Deployed.LastChange?.Revisions is not null
         && Record.Deployed.NextRejection(removesSecrets: false)?.Bad.Content == Content;
 
@@ -66,7 +66,7 @@ internal sealed record NextDeployment(
         };
         var verdict = RollbackVerdict.Of(facts);
         var blocked = verdict.BlocksNodeUpdates ? await BlockedSlotChanges.ReadAsync(context, slots, cancellation) : [];
-        return next with { Rollback = verdict with { New = [.. verdict.New, .. blocked] } };
+        return next with { Rollback = verdict with { OtherChanges = [.. verdict.OtherChanges, .. blocked] } };
     }
 
     /// <summary>

@@ -17,13 +17,13 @@ internal sealed record Removal(string Verb, string Name = "")
     /// <summary>
     /// Whether the change affects access control. Such a change can be confirmed only on the command line, not in a parameters file.
     /// </summary>
-    public bool IsOfAccess { get; init; }
+    public bool AffectsAccess { get; init; }
 
     /// <summary>
     /// Whether the deployment would overwrite a setting or file that was deployed from another checkout. Older Quorum releases did this
     /// without asking for confirmation.
     /// </summary>
-    public bool IsUndoing { get; private init; }
+    public bool UndoesDeployedChange { get; private init; }
 
     /// <summary>The ID of the affected item, such as <c>user shop</c>, or null.</summary>
     public string? ItemId { get; init; }
@@ -41,7 +41,7 @@ internal sealed record Removal(string Verb, string Name = "")
     public string Key => $"{Verb.Split(" → ")[0]} {Name}";
 
     public static Removal ForUndoneChange(Difference change) =>
-        new($"undo a deployed change: {change}") { IsUndoing = true, ItemId = change.Item.Name };
+        new($"undo a deployed change: {change}") { UndoesDeployedChange = true, ItemId = change.Item.Name };
 
     /// <summary>
     /// Formats what a deployment would remove, with one line for each action, such as "remove 2 slots: es-a2, es-b2". If two entries
@@ -50,7 +50,7 @@ internal sealed record Removal(string Verb, string Name = "")
     public static List<string> Lines(IEnumerable<Removal> removals) =>
     [
         .. from removal in removals
-           where !removal.IsUndoing || !removals.Any(other => !other.IsUndoing && other.ItemId == removal.ItemId)
+           where !removal.UndoesDeployedChange || !removals.Any(other => !other.UndoesDeployedChange && other.ItemId == removal.ItemId)
            group removal.Name by removal.Verb into names
            select names.Key == RemoveSlotVerb
                ? $"remove {Words.Count(names.Count(), "slot")}: {Words.List(names)}"

@@ -18,7 +18,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     public const string RevertNoticePrefix = "goes back";
 
     /// <summary>The command that an error message tells the user to run again.</summary>
-    public Advice Command { get; init; } = Advice.Rerun;
+    public Advice RerunCommand { get; init; } = Advice.Rerun;
 
     /// <summary>Whether the run is only a preview. A pull request is previewed as if it were already merged into the main branch.</summary>
     public bool IsPreview { get; init; }
@@ -32,10 +32,10 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private MainBranch Main => MainBranch.Of(context.Settings);
 
-    private bool IsMainsWorkflow => Main.IsCheckedOut || (IsPreview && Main.IsPreviewed);
+    private bool IsMainWorkflow => Main.IsCheckedOut || (IsPreview && Main.IsPullRequestToMain);
 
     /// <summary>Decides whether the changes returned by <see cref="ReadChangesAsync"/> are allowed.</summary>
-    public RemovalPolicy Policy => new(context.Settings, confirm, Command);
+    public RemovalPolicy Policy => new(context.Settings, confirm, RerunCommand);
 
     /// <summary>
     /// Checks the stack, the images and <c>cluster/</c> for unconfirmed removals. If the cluster does not respond, <c>cluster/</c> is
@@ -52,7 +52,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     {
         var parts = await ReadChangesAsync(cancellation);
         var refusal = Policy.Refusal(parts);
-        if (refusal is null) List(parts);
+        if (refusal is null) PrintRemovals(parts);
         return refusal;
     }
 
@@ -134,19 +134,19 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         if (!commits.Any() || checkout.Head() is not { } head) return null;
 
         using var reader = await ReaderAsync(cancellation);
-        return commits.Distinct().Select(From).FirstOrDefault(phrase => phrase is not null);
+        return commits.Distinct().Select(RevertNoticeFor).FirstOrDefault(phrase => phrase is not null);
 
-        string? From(DeployedCommit deployed)
+        string? RevertNoticeFor(DeployedCommit deployed)
         {
             var headId = Checkout.ShortId(head);
             if (deployed.Commit.IsNewerThan(checkout) && (deployed.Base is null || checkout.IsHeadAncestorOf(deployed.Id)))
                 return $"from the deployed commit {deployed.Commit} to the older commit {headId}";
 
-            var isUnknown = checkout.IsShallow() || (IsMainsWorkflow && deployed.Base is null);
+            var isUnknown = checkout.IsShallow() || (IsMainWorkflow && deployed.Base is null);
             if (isUnknown || checkout.HeadContains(deployed.Id)) return null;
 
             var isSquashed =
-                checkout.Changes(checkout.MergeBaseWith(deployed.Base)).Any(commit => checkout.FilesOf(commit) == deployed.Files);
+                checkout.Changes(checkout.MergeBaseWith(deployed.Base)).Any(commit => checkout.FilesHashOf(commit) == deployed.Files);
             return deployed.Base is not null && (isSquashed || reader.HistoryHasDeployedValues())
                 ? null
                 : $"from the deployed commit {deployed.Commit} to commit {headId}, whose history does not include the deployed commit. "
@@ -155,14 +155,14 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     }
 
     /// <summary>Prints the confirmed removals. Each removal is printed only once in a run.</summary>
-    public void List(IEnumerable<ForeignChanges> parts)
+    public void PrintRemovals(IEnumerable<ForeignChanges> parts)
     {
         foreach (var line in Removal.Lines(RemovalPolicy.AllOf(parts).FindAll(removal => context.ListedRemovals.Add(removal.Key))))
             context.Say($"With your consent, this deployment {(IsPreview ? "would" : "will")} {line}.");
     }
 
     private async Task<ForeignChangeReader> ReaderAsync(CancellationToken cancellation) =>
-        new(context, await ReadAsync(cancellation), IsMainsWorkflow, Command);
+        new(context, await ReadAsync(cancellation), IsMainWorkflow, RerunCommand);
 
     private async Task<DeploymentRecord> ReadAsync(CancellationToken cancellation)
     {

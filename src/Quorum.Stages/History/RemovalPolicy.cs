@@ -28,7 +28,7 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
         if (parts.Any(part => part.IsClusterUnreadable))
         {
             lines.Add("possibly also remove users, templates or policies (Elasticsearch cannot be queried to check this)");
-            if (unconfirmed is [{ IsOfStack: true }])
+            if (unconfirmed is [{ AffectsStack: true }])
                 overrideAdvice = $"to accept the infrastructure changes, but no removals inside Elasticsearch: "
                     + $"{settings.Consent.CommandWithAllow([AllowStackRemovals], rerunCommand)}";
         }
@@ -46,17 +46,17 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
                 ["possibly remove users, templates or policies (Elasticsearch cannot be queried to check this)"],
                 $"to repeat the check once Elasticsearch responds, and deploy this checkout if it removes nothing: {rerunCommand}");
 
-        var unlisted = parts.FirstOrDefault(part => part.Removals.Exists(removal => !confirmedKeys.Contains(removal.Key)));
-        return unlisted is null ? null : NotAppliedError(unlisted.Divergence, Removal.Lines(AllOf(parts)), ConfirmRemedy);
+        var unconfirmedPart = parts.FirstOrDefault(part => part.Removals.Exists(removal => !confirmedKeys.Contains(removal.Key)));
+        return unconfirmedPart is null ? null : NotAppliedError(unconfirmedPart.Divergence, Removal.Lines(AllOf(parts)), ConfirmRemedy);
     }
 
     private bool IsConsented(ForeignChanges part)
     {
         var consent = settings.Consent;
         var acceptsStoredConsent = part.Divergence.NeededConfirmInOlderReleases
-            && !part.Removals.Exists(removal => removal.IsOfAccess || removal.IsUndoing);
+            && !part.Removals.Exists(removal => removal.AffectsAccess || removal.UndoesDeployedChange);
         var isConfirmed = acceptsStoredConsent ? consent.Confirms(confirm) : consent.ConfirmsThisRun(confirm);
-        return isConfirmed || (part.IsOfStack && consent.AllowsThisRun(AllowStackRemovals));
+        return isConfirmed || (part.AffectsStack && consent.AllowsThisRun(AllowStackRemovals));
     }
 
     private static StageException NotAppliedError(Divergence divergence, List<string> lines, Remedy overrideAdvice) =>

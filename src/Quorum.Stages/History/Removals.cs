@@ -26,7 +26,7 @@ internal sealed class Removals(StageContext context)
         var slots = present.Slots.Select(slot => slot.Name).Except(wanted.Slots.Select(slot => slot.Name));
         var removals = slots.Select(slot => new Removal(Removal.RemoveSlotVerb, slot)).ToList();
         if (present.Kibana is not null && !wanted.Kibana) removals.Add(new("remove Kibana"));
-        else if (present.Kibana?.LosesAddressBy(wanted) == true) removals.Add(new("remove Kibana's address"));
+        else if (present.Kibana?.WouldLoseAddressWith(wanted) == true) removals.Add(new("remove Kibana's address"));
         if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) removals.Add(new("remove the load balancer"));
 
         return
@@ -49,7 +49,7 @@ internal sealed class Removals(StageContext context)
             if (await context.Store.ReadBootstrappedAsync(cancellation) is null) return [];
 
             cluster ??= await context.FindClusterAsync(cancellation);
-            if (await cluster.WhyAwayAsync(ClusterUse.Smoke, cancellation) is not null) return null;
+            if (await cluster.WhyUnreachableAsync(ClusterUse.Smoke, cancellation) is not null) return null;
 
             var declared = ClusterDeclarations.Read(context.Settings);
             var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
@@ -60,12 +60,12 @@ internal sealed class Removals(StageContext context)
             [
                 .. from change in set.Changes
                    from removal in Of(change, set, content)
-                   select removal with { IsDeclaredBy = Test(change), ItemId = $"{change.Id}" },
+                   select removal with { IsDeclaredBy = DeclaredByPredicate(change), ItemId = $"{change.Id}" },
             ];
 
             // Builds a test of whether a past commit has the deployed version of a definition, such as an ILM policy. If a commit of this
             // checkout does, the author knew that version and is changing it on purpose.
-            Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
+            Func<IReadOnlyList<Definition>, bool> DeclaredByPredicate(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);
                 var wasDeclared = change is { Stored.IsDisabled: false, LastApplied.DeclaredHash: not AppliedRecord.DeletedFileHash };
@@ -90,10 +90,10 @@ internal sealed class Removals(StageContext context)
         {
             Verb.Disable => new("disable", name),
             Verb.Remove => new("remove", name),
-            Verb.Enable => new(Removal.ReEnableVerb, name) { IsOfAccess = true },
+            Verb.Enable => new(Removal.ReEnableVerb, name) { AffectsAccess = true },
             Verb.Update when DeclaredUsers.HasApiKey(change.Stored) && !DeclaredUsers.HasApiKey(change.Wanted) =>
                 new("invalidate the API key of", name),
-            Verb.Update when affectsAccess && hasFileChanged => new("change the permissions of", name) { IsOfAccess = true },
+            Verb.Update when affectsAccess && hasFileChanged => new("change the permissions of", name) { AffectsAccess = true },
             _ => null,
         };
         var cuts = Retention.DescribeReductions(change, set.Before, set.After)
@@ -121,23 +121,23 @@ internal sealed class Removals(StageContext context)
     /// </summary>
     private static IEnumerable<Removal> OfNetworks(ResourceGraph stack, InfraConfig wanted)
     {
-        (string Rules, bool Stay, IReadOnlyList<string> Blocks)[] kinds =
+        (string RulePrefix, bool IsKept, IReadOnlyList<string> Blocks)[] kinds =
         [
             ("clients-", wanted.LoadBalancer, wanted.ClientCidrs),
             ("kibana-", wanted.KibanaCertificate != "" && wanted.Kibana, wanted.KibanaCidrs),
             ("bastion-ssh", wanted.Bastion, wanted.BastionSshCidr == "" ? [] : [wanted.BastionSshCidr]),
         ];
-        var staying = Array.FindAll(kinds, kind => kind.Stay);
+        var staying = Array.FindAll(kinds, kind => kind.IsKept);
         var present = stack.OfType(AwsTypes.IngressRule)
-            .Where(rule => staying.Any(kind => rule.Name.StartsWith(kind.Rules, StringComparison.Ordinal)))
+            .Where(rule => staying.Any(kind => rule.Name.StartsWith(kind.RulePrefix, StringComparison.Ordinal)))
             .Select(rule => rule.Text("cidrIpv4"))
             .OfType<string>()
             .ToList();
         var declared = staying.SelectMany(kind => kind.Blocks).ToList();
         return
         [
-            .. present.Except(declared).Select(block => new Removal("block access from", block) { IsOfAccess = true }),
-            .. declared.Except(present).Select(block => new Removal("allow access from", block) { IsOfAccess = true }),
+            .. present.Except(declared).Select(block => new Removal("block access from", block) { AffectsAccess = true }),
+            .. declared.Except(present).Select(block => new Removal("allow access from", block) { AffectsAccess = true }),
         ];
     }
 

@@ -18,9 +18,9 @@ internal static class RestartCause
     /// <param name="release">The Quorum release that built the earlier image.</param>
     /// <returns>One line for a list of changes, or none.</returns>
     public static string[] OfNewImage(Manifest before, Manifest after, string? release) =>
-        before.ChangesTo(after).Exists(change => IsOfTheImage(change.Item)) ? [] : [DescribeReleaseChange(release)];
+        before.ChangesTo(after).Exists(change => AffectsImage(change.Item)) ? [] : [DescribeReleaseChange(release)];
 
-    private static bool IsOfTheImage(Item item) => item.Kind switch
+    private static bool AffectsImage(Item item) => item.Kind switch
     {
         ItemKind.NodeSetting => true,
         ItemKind.File => item.Name.StartsWith($"{SourceFolders.Nodes}/", StringComparison.Ordinal),

@@ -38,8 +38,8 @@ internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest
 /// True if updates are blocked, until the checkout corrects one change of each rolled-back deployment.
 /// </param>
 /// <param name="ReappliedChanges">The rolled-back changes that are still in the checkout, and would therefore return to the nodes.</param>
-/// <param name="New">The checkout's other changes to the nodes.</param>
-internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<string> ReappliedChanges, IReadOnlyList<string> New)
+/// <param name="OtherChanges">The checkout's other changes to the nodes.</param>
+internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<string> ReappliedChanges, IReadOnlyList<string> OtherChanges)
 {
     /// <summary>The value of <c>--allow</c> that lets Deploy reapply changes that were rolled back.</summary>
     public const string ConsentName = "rolled-back";
@@ -64,9 +64,10 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
     /// </summary>
     public HeldBackException? Refusal(Deployed deployed, Advice overrideCommand)
     {
-        if (!BlocksNodeUpdates || New is []) return null;
+        if (!BlocksNodeUpdates || OtherChanges is []) return null;
 
-        var lines = ReappliedChanges.Select(change => $"\n  rolled back: {change}").Concat(New.Select(change => $"\n  new: {change}"));
+        var lines = ReappliedChanges.Select(change => $"\n  rolled back: {change}")
+            .Concat(OtherChanges.Select(change => $"\n  new: {change}"));
         return new(
             $"This checkout was not deployed, because {deployed.ActiveRollbackMessage}. "
                 + $"The checkout still contains the rolled-back changes, so they would reach the nodes together with your new changes:"

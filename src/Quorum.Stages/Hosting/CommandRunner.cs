@@ -26,7 +26,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private readonly WorkRecorder _workRecorder;
     private readonly bool _ownsContext;
     private QuorumSettings? _adoptedSettings;
-    private IAsyncDisposable? _lockHold;
+    private IAsyncDisposable? _heldLock;
     private Exception? _failure;
     private StopReason? _stopReason;
     private RunDeadline? _deadline;
@@ -46,8 +46,8 @@ internal sealed class CommandRunner : IAsyncDisposable
         _workRecorder = new(plan);
 
         // Discard the cached configuration, because the context may be reused from an earlier run, and files may have changed since.
-        context.Forget<Configuration>();
-        context.Forget<CheckoutReview>();
+        context.RemoveSingleton<Configuration>();
+        context.RemoveSingleton<CheckoutReview>();
     }
 
     /// <summary>Whether each command only reports what it would do, without changing anything.</summary>
@@ -66,7 +66,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// <summary>The purpose of the run and the reason it stopped, for the first lines of the summary.</summary>
     public RunSubject Subject => new()
     {
-        Deployment = _plan.LastOrDefault(command => command.DeploysAs is not null)?.DeploysAs,
+        DeployTarget = _plan.LastOrDefault(command => command.DeployTarget is not null)?.DeployTarget,
         IsDryRun = DryRun,
         Stop = _stopReason ?? StopReason.Failed,
     };
@@ -121,7 +121,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         await DisposeAsync();
         _adoptedSettings = newSettings;
         Context = new(newSettings, Context.PlainClock);
-        Results.Found = null;
+        Results.ExistingCluster = null;
     }
 
     private async Task<StageOutcome> PreviewOrExecuteAsync(Command command, IOutput output, CancellationToken interrupt)
@@ -130,15 +130,17 @@ internal sealed class CommandRunner : IAsyncDisposable
         // may reuse it, and every later command would be cancelled too.
         var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
-        var run = new CommandRun(Context, Results, output, cancellation.Token) { DeploysTheCheckout = Subject.Deployment is not null };
+        var run = new CommandRun(Context, Results, output, cancellation.Token) { DeploysTheCheckout = Subject.DeployTarget is not null };
         if (_ownsContext) Context.Say = output.Say;
-        if (!_ownsContext || HasOtherTargets || !command.SharesFacts) Context.Facts.Discard();
-        Context.Facts.IsCaching = command.SharesFacts;
+        if (!_ownsContext || HasOtherTargets || !command.UsesFactCache) Context.Facts.Discard();
+        Context.Facts.IsCaching = command.UsesFactCache;
 
         try
         {
             var outcome = DryRun ? await PreviewAsync(command, run) : await ExecuteAsync(command, run, interrupt);
-            var unused = command.Name == _plan.LastOrDefault(each => each.TakesAllow)?.Name ? run.Settings.Consent.UnusedWarnings : [];
+            var unused = command.Name == _plan.LastOrDefault(each => each.AcceptsAllowOption)?.Name
+                ? run.Settings.Consent.UnusedWarnings
+                : [];
             return outcome.Warn(unused);
         }
         catch (Exception failure)
@@ -180,7 +182,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> ExecuteAsync(Command command, CommandRun run, CancellationToken interrupt)
     {
-        if (command.HoldsLock && _lockHold is null) await TakeLockAsync(command, run, interrupt);
+        if (command.HoldsLock && _heldLock is null) await TakeLockAsync(command, run, interrupt);
         if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
 
         var work = await _workRecorder.OpenAsync(command, run);
@@ -197,7 +199,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (!command.HoldsLock) return await command.RunAsync(run);
 
-        var readVariable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        var readVariable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
         RunDeadline.Current = _deadline ??= RunDeadline.Read(readVariable, usesAws: run.Settings.Cloud == CloudKind.Aws);
         try
         {
@@ -217,8 +219,9 @@ internal sealed class CommandRunner : IAsyncDisposable
         _failure = null;
         if (failure is null) return;
 
-        var next = _plan.Where(command => command.RunsAfter(failure)).Take(1);
-        if (!DryRun && _plan.Any(command => command is RollServiceCommand)) next = next.Concat(RefusedJob.UrgentCommandsAfter(failure));
+        var next = _plan.Where(command => command.RunsAfterFailure(failure)).Take(1);
+        if (!DryRun && _plan.Any(command => command is RollServiceCommand))
+            next = next.Concat(BlockedDeployment.UrgentCommandsAfter(failure));
 
         foreach (var command in next)
         {
@@ -236,13 +239,13 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (_ownsContext && Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
         await Context.CheckAccountAsync(run.Progress, interrupt);
         await command.AskAsync(run);
-        _lockHold = await Context.Lock.HoldAsync(interrupt);
+        _heldLock = await Context.Lock.HoldAsync(interrupt);
         Context.Deployed.DetachEntry();
         await AllGuards.RequireAsync(new(run) { Cancellation = interrupt }, GuardPoint.AnyChange);
         await new BootstrapFlagRepair(Context, run.Progress).TryRestoreAsync(interrupt);
 
         // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.
-        Results.Found = null;
+        Results.ExistingCluster = null;
     }
 
     private async Task RequireFreeLockAsync(CancellationToken interrupt)
@@ -260,7 +263,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private async Task ReleaseLockAsync()
     {
         _workRecorder.StopTracking();
-        var hold = Interlocked.Exchange(ref _lockHold, null);
+        var hold = Interlocked.Exchange(ref _heldLock, null);
         if (hold is not null) await hold.DisposeAsync();
     }
 }

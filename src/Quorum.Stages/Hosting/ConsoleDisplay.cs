@@ -23,7 +23,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
     /// <summary>The outcomes for the report. Commands that only display information are excluded.</summary>
     public List<StageOutcome> Outcomes { get; } = [];
 
-    public List<StageOutcome> FailedViews { get; } = [];
+    public List<StageOutcome> FailedViewCommands { get; } = [];
 
     /// <summary>The error of the first stage that failed, or an empty string if no stage failed.</summary>
     public string Failure { get; private set; } = "";
@@ -50,7 +50,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
             var message = Redaction.Shared.Apply(failure.Message);
             var outcome = WithStageDetails(new(command.Name, StageResult.Failed, message, [], default, default, failure.Remedy));
 
-            if (command.IsView) FailedViews.Add(outcome);
+            if (command.IsView) FailedViewCommands.Add(outcome);
             else Show(outcome, context);
 
             if (!command.IsView && Failure.Length == 0) Failure = Redaction.Shared.Apply($"{failure}");

@@ -18,7 +18,7 @@ namespace Quorum.Hosting;
 /// </summary>
 internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
 {
-    private Work? _open;
+    private Work? _currentWork;
     private StageContext? _context;
     private bool _hasChanged;
 
@@ -31,11 +31,11 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     {
         if (!command.IsRecorded) return Work.None;
 
-        _open ??= await BeginAsync(command, run);
-        _open.Say = run.Output.Say;
+        _currentWork ??= await BeginAsync(command, run);
+        _currentWork.Say = run.Output.Say;
         _context = run.Context;
-        _context.Aws.Changes.Listener = _open.BeforeWriteAsync;
-        return _open;
+        _context.Aws.Changes.Listener = _currentWork.BeforeWriteAsync;
+        return _currentWork;
     }
 
     /// <summary>
@@ -44,18 +44,18 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     /// </summary>
     public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
     {
-        if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
+        if (_currentWork is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
 
-        var tookOver = work.HandledAs(WorkHandling.Resumes).Count + work.HandledAs(WorkHandling.Drops).Count > 0;
+        var tookOver = work.HandledAs(WorkHandling.Resumes).Count + work.HandledAs(WorkHandling.Supersedes).Count > 0;
         var cluster = run.Results.Cluster;
         if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
 
         await work.FinishAsync();
         StopTracking();
 
-        foreach (var dropped in work.HandledAs(WorkHandling.Drops))
+        foreach (var dropped in work.HandledAs(WorkHandling.Supersedes))
             outcome = outcome.Warn($"abandoned the unfinished {dropped}");
-        foreach (var unfinished in work.HandledAs(WorkHandling.Leaves))
+        foreach (var unfinished in work.HandledAs(WorkHandling.LeavesUnfinished))
             outcome = outcome.Warn($"{unfinished} is still not finished: {unfinished.FinishAdvice}");
         return outcome;
     }
@@ -63,14 +63,14 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     /// <summary>Leaves a failed command recorded as unfinished, or clears the record if there is nothing to finish.</summary>
     public async Task FailAsync(Command command, CommandRun run, Exception failure)
     {
-        if (_open is not { } work) return;
+        if (_currentWork is not { } work) return;
 
         try
         {
             if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
             if (!IsDeliberateStop(failure)) return;
 
-            var leavesWork = work.MayHaveChanged && await command.LeavesWorkAsync(run with { Work = work }, failure);
+            var leavesWork = work.MayHaveChanged && await command.LeavesUnfinishedWorkAsync(run with { Work = work }, failure);
             if (!leavesWork) await work.GiveUpAsync();
         }
         catch (Exception)
@@ -86,16 +86,16 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         // Some previews work without AWS credentials, so check SSM for unfinished work only if the preview already uses AWS.
-        var usesAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
+        var usesAws = run.Results.ExistingCluster is not null || (command.DeployTarget is not null && run.Results.Image is not null);
         if (!command.IsRecorded || !usesAws) return outcome;
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
 
-        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => run.Context.UnfinishedWorkStore.ReadAsync(run.Cancellation));
         foreach (var earlier in unfinishedWork ?? [])
         {
             var handling = await command.HandleUnfinishedWorkAsync(run, earlier);
-            if (handling == WorkHandling.Waits) throw earlier.NotFinishedError();
-            if (handling == WorkHandling.Drops)
+            if (handling == WorkHandling.IsRefused) throw earlier.NotFinishedError();
+            if (handling == WorkHandling.Supersedes)
                 outcome = outcome.Warn($"would abandon the unfinished {earlier}, {earlier.Origin}");
         }
 
@@ -103,15 +103,16 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     }
 
     /// <summary>Returns true if a run that failed with this exception is certain to have left the cluster unchanged.</summary>
-    public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsDeliberateStop(failure);
+    public bool HasChangedNothing(Exception failure) =>
+        !_hasChanged && _currentWork is not { HasChanged: true } && IsDeliberateStop(failure);
 
     /// <summary>Stops tracking the current command. If the command is recorded in SSM as unfinished, that record stays.</summary>
     public void StopTracking()
     {
-        _hasChanged |= _open is { HasChanged: true };
+        _hasChanged |= _currentWork is { HasChanged: true };
         _context?.Aws.Changes.Listener = null;
         _context = null;
-        _open = null;
+        _currentWork = null;
     }
 
     /// <summary>
@@ -135,17 +136,17 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     /// </summary>
     private List<Command> StagesFrom(Command command)
     {
-        if (command.DeploysAs is null) return [command];
+        if (command.DeployTarget is null) return [command];
 
         var later = plan.SkipWhile(each => each.Name != command.Name).Skip(1);
-        return [command, .. later.TakeWhile(each => each.DeploysAs is not null)];
+        return [command, .. later.TakeWhile(each => each.DeployTarget is not null)];
     }
 
     private async Task<Work> BeginAsync(Command command, CommandRun run)
     {
         var context = run.Context;
         var stages = StagesFrom(command);
-        var resumeCommand = stages is [_] ? command.Finish : Advice.To(stages[^1].DeploysAs!);
+        var resumeCommand = stages is [_] ? command.ResumeCommand : Advice.To(stages[^1].DeployTarget!);
         var ownRecord = new WorkRecord(resumeCommand.Target, context.Lock.SharedLock.Name, context.Clock.Now)
         {
             Options = NullIfAnySecret(WorkOption.Of(resumeCommand)),
@@ -158,8 +159,8 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         foreach (var earlier in unfinishedWork)
             handlings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.HandleUnfinishedWorkAsync(run, earlier)))).Max();
 
-        var work = new Work(context.UnderWay, ownRecord, unfinishedWork, earlier => handlings[earlier]);
-        if (work.HandledAs(WorkHandling.Waits) is [var first, ..]) throw first.NotFinishedError();
+        var work = new Work(context.UnfinishedWorkStore, ownRecord, unfinishedWork, earlier => handlings[earlier]);
+        if (work.HandledAs(WorkHandling.IsRefused) is [var first, ..]) throw first.NotFinishedError();
 
         foreach (var earlier in work.HandledAs(WorkHandling.Resumes))
             run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");
@@ -168,7 +169,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
 
     private static async Task<IReadOnlyList<WorkRecord>> ReadAsync(CommandRun run)
     {
-        var store = run.Context.UnderWay;
+        var store = run.Context.UnfinishedWorkStore;
         var unfinishedWork = await AwsFailures.Explain(
             "The record of unfinished work could not be read",
             "ssm:GetParameter",

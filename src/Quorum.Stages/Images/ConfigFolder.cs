@@ -85,7 +85,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
 
         CheckOtherFile(entry, name, plugins);
 
-        var removesBom = IsInConfig(entry.Path) && content.HasBom && content.CheckUtf8().Invalid is null;
+        var removesBom = IsInConfig(entry.Path) && content.HasBom && content.CheckUtf8().FirstInvalidByte is null;
         return removesBom ? content.WithoutBom() : content;
     }
 
@@ -121,7 +121,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
         else
         {
-            if (IsInConfig(name) && ProfilesSettings.IsProfileFile(name["config/".Length..])) ProfilesSettings.WarnInConfig(path, findings);
+            if (IsInConfig(name) && ProfilesSettings.IsProfileFile(name["config/".Length..]))
+                ProfilesSettings.WarnOfMisplacedFile(path, findings);
             CheckContent(ImageKind.Elasticsearch, entry, names, findings);
         }
     }
@@ -146,7 +147,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
         else if (SecretSettings.HasPrivateKey(Head(entry)))
         {
-            findings.Warn(path, null, $"this private key {SecretSettings.InPlainText}", SecretSettings.PrivateKeyAdvice(kind));
+            findings.Warn(path, null, $"this private key {SecretSettings.PlainTextProblem}", SecretSettings.PrivateKeyAdvice(kind));
         }
     }
 
@@ -173,7 +174,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     private static bool MustBeUtf8(ContextEntry entry) => Path.GetExtension(entry.Path) switch
     {
         ".txt" or ".yml" => true,
-        ".properties" or ".pem" => entry.Content.CheckUtf8().ZeroLine is not null,
+        ".properties" or ".pem" => entry.Content.CheckUtf8().FirstNulLine is not null,
         _ => false,
     };
 }

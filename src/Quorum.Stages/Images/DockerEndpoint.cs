@@ -20,7 +20,7 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
     /// <summary>How long to wait for a response. Docker Desktop needs up to ten seconds to wake its virtual machine.</summary>
     public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 
-    public static string ConfigurationFolder(Func<string, string?> variable) => variable("DOCKER_CONFIG") is [_, ..] folder
+    public static string ConfigurationFolder(Func<string, string?> readVariable) => readVariable("DOCKER_CONFIG") is [_, ..] folder
         ? folder
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".docker");
 

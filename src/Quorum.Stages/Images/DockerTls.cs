@@ -50,12 +50,14 @@ internal sealed class DockerTls(string folder, bool verifiesCertificate) : IAuth
     private bool Verify(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (!verifiesCertificate) return true;
-        if (certificate is not X509Certificate2 shown || chain is null) return false;
+        if (certificate is not X509Certificate2 serverCertificate || chain is null) return false;
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             throw new AuthenticationException("its certificate is not valid for this host name");
 
         if (File.Exists(_caFile)) chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(_authorities);
-        return chain.Build(shown) ? true : throw new AuthenticationException($"its certificate is expired or not trusted by {_caFile}");
+        return chain.Build(serverCertificate)
+            ? true
+            : throw new AuthenticationException($"its certificate is expired or not trusted by {_caFile}");
     }
 }

@@ -35,7 +35,7 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
     {
         get
         {
-            var pathsText = Copy().Match(Text).Groups["words"].Value;
+            var pathsText = CopyPattern().Match(Text).Groups["words"].Value;
             var pathPattern = JsonArray().IsMatch(pathsText) ? QuotedPattern() : Word();
             return pathPattern.Matches(pathsText).Select(word => Unquoted(word.Value));
         }
@@ -46,7 +46,7 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
     private static string Unquoted(string word) => word.Trim('"', '\'');
 
     [GeneratedRegex(@"^(COPY|ADD) +(?!.*(--from=|<<))(--\S+ +)*(?<words>.+)$", RegexOptions.IgnoreCase)]
-    private static partial Regex Copy();
+    private static partial Regex CopyPattern();
 
     [GeneratedRegex(@"^(FROM +(--\S+ +)*|COPY +(--\S+ +)*--from=)(?<image>\S+)", RegexOptions.IgnoreCase)]
     private static partial Regex NamedImage();

@@ -13,7 +13,7 @@ public static class EntryPointFiles
     /// The name of each entry point file, and its SHA-256 in Quorum's first release. That release copied the files into each team's
     /// repository, and the hash shows whether a team has edited its copy.
     /// </summary>
-    private static readonly (string Name, string Released)[] Files =
+    private static readonly (string Name, string OriginalHash)[] Files =
     [
         (Script, "29e14f5ecced61e251505a88578b9ee4d3a144d0f2a27f95d464fafdfdd44c62"),
         ("NodeLock.java", "207d4d8ca1b65d4afa3c9f3ebf50f88b5f12c435bd406af0bea04d253b2c82e4"),

@@ -16,9 +16,9 @@ public sealed class FileContent(Func<Stream> open)
     {
     }
 
-    public long Length => (_lengthAndHash ??= Measure()).Length;
+    public long Length => (_lengthAndHash ??= ComputeLengthAndHash()).Length;
 
-    public byte[] Sha256 => (_lengthAndHash ??= Measure()).Sha256;
+    public byte[] Sha256 => (_lengthAndHash ??= ComputeLengthAndHash()).Sha256;
 
     /// <summary>The hash as a registry digest: <c>sha256:</c> followed by hexadecimal digits.</summary>
     public string Digest => "sha256:" + Convert.ToHexStringLower(Sha256);
@@ -79,7 +79,7 @@ public sealed class FileContent(Func<Stream> open)
         return file;
     }
 
-    private (long, byte[]) Measure()
+    private (long, byte[]) ComputeLengthAndHash()
     {
         using var stream = Open();
         return (stream.Length - stream.Position, SHA256.HashData(stream));

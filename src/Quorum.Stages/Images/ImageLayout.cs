@@ -16,7 +16,7 @@ internal sealed class ImageLayout
     private readonly BuildContext _context;
     private readonly Dictionary<string, ContextEntry> _contextEntries;
     private readonly Dictionary<string, ContextEntry> _imageEntries = [];
-    private readonly HashSet<ContextEntry> _brokenSources = [];
+    private readonly HashSet<ContextEntry> _brokenSourceLinks = [];
     private readonly HashSet<string> _folders;
 
     public ImageLayout(ImageKind kind, BuildContext context, Dockerfile dockerfile)
@@ -59,7 +59,7 @@ internal sealed class ImageLayout
     public void CheckLinks(string root, Findings findings)
     {
         Remedy remedy = "replace the symbolic link with the real files, or COPY them to the link's target path";
-        foreach (var link in _brokenSources)
+        foreach (var link in _brokenSourceLinks)
         {
             var problem = $"the link to {link.Target} does not point to a file in the build context";
             findings.Refuse(link.Path, null, problem, remedy);
@@ -145,7 +145,7 @@ internal sealed class ImageLayout
         }
         else
         {
-            _brokenSources.Add(_contextEntries[path]);
+            _brokenSourceLinks.Add(_contextEntries[path]);
         }
     }
 

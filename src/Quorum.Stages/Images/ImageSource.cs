@@ -40,7 +40,7 @@ public sealed partial record ImageSource(
         var findings = new Findings();
         var context = ProfilesSettings.Apply(BuildContext.Read(settings.ImageFolder), settings, findings);
         var text = DockerfileText(context, findings);
-        var dockerfile = new Dockerfile(StartCommand.Complete(text, findings));
+        var dockerfile = new Dockerfile(StartCommand.WithEntryPoint(text, findings));
 
         var kind = ImageKind.Elasticsearch;
         context = EntryPointFiles.AddTo(WithRunnableScripts(context), dockerfile, findings);
@@ -73,7 +73,7 @@ public sealed partial record ImageSource(
         findings.ThrowIfErrors();
 
         context = context.WithDockerfile(dockerfile.WithPluginInstall(plugins, zips.CopySteps));
-        var notChecked = config.Settings.Select(setting => setting.Name).Where(known.AcceptsUnchecked);
+        var notChecked = config.Settings.Select(setting => setting.Name).Where(known.MatchesOnlyModulePattern);
         return new(context, findings.Warnings, [.. notChecked])
         {
             Attributes = new(AttributesIn(config.Settings), IsComplete: isStock),

@@ -23,7 +23,7 @@ internal static class StartCommand
     private const string EntryPointMarkerVariable = "QUORUM_INITIAL_MASTER_NODES";
 
     /// <returns>The Dockerfile's text, with any missing entry point steps appended.</returns>
-    public static string Complete(string text, Findings findings)
+    public static string WithEntryPoint(string text, Findings findings)
     {
         var dockerfile = new Dockerfile(text);
         var missing = MissingSteps(dockerfile);

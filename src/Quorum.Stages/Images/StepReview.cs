@@ -56,7 +56,7 @@ internal static partial class StepReview
         var name = SettingOf(variable.Name);
         if (name is null || variable.Values is [""]) return;
 
-        var settingProblem = PipelineSettings.Check(variable with { Name = name }, nodes);
+        var settingProblem = ManagedSettings.Check(variable with { Name = name }, nodes);
         if (nodes.SmallestVolumeGiB is { } volume && variable.Values is [var value])
             settingProblem ??= WatermarkCheck.Check(name, value, volume);
 

@@ -38,7 +38,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
             return await ThroughProxyAsync(run, cluster, nodes, login, port);
 
         var address = await cluster.Site.EndpointAsync(run.Cancellation) ?? nodes[0];
-        address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
+        address = await EmbeddedNetwork.ReachableUrlAsync(run.Settings, address, run.Cancellation);
         return StageOutcome.Unchanged(Name, $"the cluster can be reached directly, at {address}")
             .Advising(Advice.ListNodes)
             .Advising($"to create a login that can write and search documents: {Advice.FirstApplication}");

@@ -14,14 +14,14 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     /// <exception cref="StageException">The cluster rejected the request, or no node responds.</exception>
     public async Task<string> ReadAsync(CurlRequest request, ClusterLogin? login, CancellationToken cancellation)
     {
-        var answer = await SendAsync(request, login, cancellation);
-        if ((int)answer.Status < 300) return Encoding.UTF8.GetString(answer.Bytes);
+        var reply = await SendAsync(request, login, cancellation);
+        if ((int)reply.Status < 300) return Encoding.UTF8.GetString(reply.Bytes);
 
-        var refusal = answer.Error();
-        var step = answer.Status == HttpStatusCode.Forbidden
+        var refusal = reply.Error();
+        var advice = reply.Status == HttpStatusCode.Forbidden
             ? "use --curl-as with a user who may send this request (the default user cannot read documents)"
             : "check the request's path and body against the error above";
-        throw new StageException(refusal.Message, $"{step}; for an example of a valid request, run {Advice.ListNodes}", refusal);
+        throw new StageException(refusal.Message, $"{advice}; for an example of a valid request, run {Advice.ListNodes}", refusal);
     }
 
     /// <param name="user"><c>elastic</c>, or the name of an application or a reader. Null selects Quorum's read-only user.</param>
@@ -51,12 +51,12 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
                 using var message = request.To(node);
                 using var response = await http.SendAsync(message, cancellation);
                 var body = await response.Content.ReadAsByteArrayAsync(cancellation);
-                var answer = new ElasticsearchAnswer($"{request}", node, response.StatusCode, body);
-                if (answer.Status != HttpStatusCode.Unauthorized) return answer;
+                var reply = new ElasticsearchAnswer($"{request}", node, response.StatusCode, body);
+                if (reply.Status != HttpStatusCode.Unauthorized) return reply;
 
                 // A node that has no cluster state yet can return 401 even for a correct password, so try the next node. If all nodes fail,
                 // a connection error is reported in preference to the 401.
-                failure ??= login is { IsOurs: false } ? Refused(login, answer) : answer.Error();
+                failure ??= login is { IsOurs: false } ? PasswordRejectedError(login, reply) : reply.Error();
             }
             catch (HttpRequestException error) when (!request.Writes || WasNotSent(error))
             {
@@ -78,12 +78,12 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     /// Returns the error to show when Elasticsearch rejects the password of an application or a person. The usual advice for a 401, to
     /// rotate the passwords of Quorum's own users, would not help here.
     /// </summary>
-    private static StageException Refused(ClusterLogin login, ElasticsearchAnswer answer) => new(
+    private static StageException PasswordRejectedError(ClusterLogin login, ElasticsearchAnswer reply) => new(
         $"Elasticsearch refuses the user {login.User}: it is disabled, or its password is not the one in SSM",
         $"if the user was removed from cluster/users.yml, put it back and deploy to enable it again; "
             + $"to preview that deployment, run {Advice.Plan}\n"
             + $"to give the user a new password: {Advice.Docs("access")}",
-        answer.Error());
+        reply.Error());
 
     private static bool WasNotSent(HttpRequestException error) => error.HttpRequestError
         is HttpRequestError.ConnectionError

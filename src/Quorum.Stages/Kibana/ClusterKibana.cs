@@ -51,7 +51,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var unsetHint = isTurnedOff ? "unset SessionPlugin and " : "";
         throw new StageException(
             $"No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token: {why}.",
-            $"{unsetHint}use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Rerun}\n"
+            $"{unsetHint}use {SessionPlugin.Name} {SessionPlugin.MinSupportedVersion} or newer, then run {Advice.Rerun}\n"
                 + $"see {Advice.Docs("access")}");
     }
 
@@ -111,13 +111,13 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        if (before.IsRunning?.Version != version)
+        if (before.DeployedTask?.Version != version)
         {
             await RequireClusterReadyAsync(version, cancellation);
 
             // Running two Kibana versions at the same time can lose saved objects.
             if (before.LiveTasks.Any())
-                progress.Report(new(KibanaComponent.Name, "stopping", Detail: before.IsRunning?.Version ?? ""));
+                progress.Report(new(KibanaComponent.Name, "stopping", Detail: before.DeployedTask?.Version ?? ""));
             await Service.StopAsync(cancellation);
         }
 
@@ -132,7 +132,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     public async Task RedeployAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var state = await Service.ReadAsync(cancellation);
-        if (state.IsRunning is not null) await ApplyTaskAsync(state.IsRunning, progress, cancellation);
+        if (state.DeployedTask is not null) await ApplyTaskAsync(state.DeployedTask, progress, cancellation);
     }
 
     /// <summary>Adds a service token. Kibana keeps using the previous token until the next <see cref="RedeployAsync"/>.</summary>
@@ -146,9 +146,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     {
         var state = await Service.ReadAsync(cancellation);
         if (state.Problem is not null) return $"{state}: {KibanaService.Logs}";
-        if (await Address.FindHealthProblemAsync(state, cancellation) is { } problem) return $"{state}, but {problem}: {Address.Fix}";
+        if (await Address.FindHealthProblemAsync(state, cancellation) is { } problem)
+            return $"{state}, but {problem}: {Address.HealthRemedy}";
 
-        return state.IsRunning is { Url: { } url, TargetGroups: not [] } ? $"{state}, at {url}" : $"{state}";
+        return state.DeployedTask is { Url: { } url, TargetGroups: not [] } ? $"{state}, at {url}" : $"{state}";
     }
 
     /// <param name="version">The version that the nodes should have.</param>
@@ -156,7 +157,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     {
         var state = await Service.ReadAsync(cancellation);
         if (state.Problem is null && await Address.FindHealthProblemAsync(state, cancellation) is { } problem)
-            return CheckResult.Of(KibanaComponent.Name, $"{Address.Fix}", [Smoke.Finding.Fail(problem)]);
+            return CheckResult.Of(KibanaComponent.Name, $"{Address.HealthRemedy}", [Smoke.Finding.Fail(problem)]);
 
         var finding = Evaluate(state, version);
         return CheckResult.Of(
@@ -175,7 +176,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
             return state is null ? null : "stop Kibana and remove its service; its indices and encryption keys are kept";
 
         // The role that runs Plan has no permission to read Kibana's ECR repository until Kibana is deployed.
-        if (state?.IsRunning is not { } deployedTask) return $"start {version} after the roll";
+        if (state?.DeployedTask is not { } deployedTask) return $"start {version} after the roll";
 
         var (_, digest) = await plannedImage.Kibana.FindInRegistryAsync(cancellation);
         if (deployedTask.Version != version)
@@ -224,10 +225,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     private static Smoke.Finding Evaluate(KibanaState state, string version)
     {
         if (state.Problem is { } problem) return Smoke.Finding.Fail(problem);
-        if (state.IsRunning?.Version != version)
-            return Smoke.Finding.Fail($"Kibana runs version {state.IsRunning?.Version}, not {version}");
+        if (state.DeployedTask?.Version != version)
+            return Smoke.Finding.Fail($"Kibana runs version {state.DeployedTask?.Version}, not {version}");
 
-        var groups = state.IsRunning.TargetGroups.Where(state.IsAttachedTo).Select(TargetGroupReader.NameOf).ToList();
+        var groups = state.DeployedTask.TargetGroups.Where(state.IsAttachedTo).Select(TargetGroupReader.NameOf).ToList();
         return Smoke.Finding.Pass(
             groups is [] ? $"{state}" : $"{state}, and passes the load balancer health check of {Words.List(groups)}");
     }

@@ -21,7 +21,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
 
     private KibanaOutputs Outputs => infra.Kibana!;
 
-    public Remedy Fix
+    public Remedy HealthRemedy
     {
         get
         {
@@ -59,7 +59,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     /// <returns>Null when every target group reports Kibana's task as healthy.</returns>
     public async Task<string?> FindHealthProblemAsync(KibanaState state, CancellationToken cancellation)
     {
-        foreach (var group in Outputs.TargetGroups.Intersect(state.IsRunning?.TargetGroups ?? []))
+        foreach (var group in Outputs.TargetGroups.Intersect(state.DeployedTask?.TargetGroups ?? []))
         {
             var problem = await new TargetGroupReader(aws, group).FindHealthProblemAsync(state.Address, cancellation);
             if (problem is not null) return problem;
@@ -80,7 +80,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
             if (problem is null) return;
         }
 
-        throw new StageException($"Kibana is running, but {problem}. Elasticsearch is not affected.", Fix);
+        throw new StageException($"Kibana is running, but {problem}. Elasticsearch is not affected.", HealthRemedy);
     }
 
     public async Task<StageOutcome> AddAddressAsync(StageOutcome outcome, QuorumSettings settings, CancellationToken cancellation)

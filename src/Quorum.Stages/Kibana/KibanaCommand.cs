@@ -32,7 +32,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
         var loginFile = await WriteLoginAsync(run, cluster);
         try
         {
-            run.Output.Say($"Kibana {state.IsRunning?.Version} is open at http://127.0.0.1:{port}");
+            run.Output.Say($"Kibana {state.DeployedTask?.Version} is open at http://127.0.0.1:{port}");
             PrintHowToLogIn(run, loginFile);
             run.Output.Say("Press Ctrl+C to close the port.");
             await forwardedPort.RunAsync(run.Cancellation);

@@ -89,10 +89,10 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         {
             await context.Tunnels.EnsureOpenAsync(address, cancellation);
         }
-        catch (Exception none) when (none is NoTunnelException or HttpRequestException)
+        catch (Exception error) when (error is NoTunnelException or HttpRequestException)
         {
             throw new StageException(
-                $"Kibana needs a tunnel through Session Manager, but none could be opened: {none.Message}", Advice.Docs("access"), none);
+                $"Kibana needs a tunnel through Session Manager, but none could be opened: {error.Message}", Advice.Docs("access"), error);
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class KibanaKeystore
         SecretStore store, SecretNames names, CancellationToken cancellation)
     {
         var folder = $"{names.Path}/{KibanaComponent.Name}";
-        var keystorePath = $"{names.Path}/{ImageKind.Kibana.Keystore}/";
+        var keystorePath = $"{names.Path}/{ImageKind.Kibana.KeystorePath}/";
 
         // Ignore the parameter versions of service tokens. A new token has a new SSM parameter name, which already changes the task
         // definition.

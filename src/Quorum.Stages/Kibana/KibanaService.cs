@@ -104,7 +104,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
 
         await WaitOrStopAsync("ECS to detach Kibana from its old target group", state => !state.Balancers.Any(IsInGroup), cancellation);
 
-        bool IsInGroup(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
+        bool IsInGroup(LoadBalancer attachment) => TargetGroupReader.NameOf(attachment.TargetGroupArn) == groupName;
     }
 
     /// <summary>Moves the service to these subnets and keeps its revision. AWS cannot delete an old subnet while a task uses it.</summary>
@@ -143,10 +143,10 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     private async Task SwitchRevisionAsync(string revision, KibanaOutputs outputs, KibanaState before, CancellationToken cancellation)
     {
         var request = new UpdateServiceRequest { TaskDefinition = revision, ForceNewDeployment = before.HasRolloutFailed };
-        var leaving = (before.IsRunning?.TargetGroups ?? []).Except(outputs.TargetGroups).Where(before.IsAttachedTo).ToList();
-        var joining = outputs.TargetGroups.Where(group => !before.IsAttachedTo(group)).ToList();
-        var staying = before.Balancers.Where(each => !leaving.Contains(each.TargetGroupArn));
-        if (leaving.Count + joining.Count > 0) request.LoadBalancers = [.. staying, .. joining.Select(Membership)];
+        var groupsToDetach = (before.DeployedTask?.TargetGroups ?? []).Except(outputs.TargetGroups).Where(before.IsAttachedTo).ToList();
+        var groupsToAttach = outputs.TargetGroups.Where(group => !before.IsAttachedTo(group)).ToList();
+        var staying = before.Balancers.Where(each => !groupsToDetach.Contains(each.TargetGroupArn));
+        if (groupsToDetach.Count + groupsToAttach.Count > 0) request.LoadBalancers = [.. staying, .. groupsToAttach.Select(AttachmentTo)];
         if (!before.HasSubnetsOf(outputs)) request.NetworkConfiguration = NetworkOf(outputs);
 
         await UpdateAsync(request, cancellation);
@@ -176,7 +176,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         await foreach (var _ in new Wait(what, StopTimeout, Backoff, clock).PollsAsync(cancellation))
         {
             var current = await ReadAsync(cancellation);
-            if (isUpdateApplied(current) && !current.HasFormerTasks) return;
+            if (isUpdateApplied(current) && !current.HasOutdatedTasks) return;
             if (current.HasRolloutFailed) break;
         }
 
@@ -185,7 +185,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         await StopAsync(cancellation);
     }
 
-    private static LoadBalancer Membership(string targetGroup) =>
+    private static LoadBalancer AttachmentTo(string targetGroup) =>
         new() { TargetGroupArn = targetGroup, ContainerName = KibanaComponent.Name, ContainerPort = KibanaComponent.Port };
 
     private static NetworkConfiguration NetworkOf(KibanaOutputs outputs) => new()
@@ -205,7 +205,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         TaskDefinition = revision,
         DesiredCount = 1,
         LaunchType = LaunchType.FARGATE,
-        LoadBalancers = [.. outputs.TargetGroups.Select(Membership)],
+        LoadBalancers = [.. outputs.TargetGroups.Select(AttachmentTo)],
         HealthCheckGracePeriodSeconds = (int)StartTimeout.TotalSeconds,
         NetworkConfiguration = NetworkOf(outputs),
         // Automatic rollback is off, because an older Kibana must not open indices that a newer version has migrated.

@@ -9,9 +9,9 @@ namespace Quorum.Kibana;
 
 /// <summary>The state of Kibana's ECS service and its tasks.</summary>
 /// <param name="Service">Null when the ECS service does not exist.</param>
-/// <param name="IsRunning">The image and configuration in the service's task definition, or null if there is no service.</param>
+/// <param name="DeployedTask">The image and configuration in the service's task definition, or null if there is no service.</param>
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
-internal sealed record KibanaState(Service? Service, KibanaTask? IsRunning, IReadOnlyList<EcsTask> Tasks)
+internal sealed record KibanaState(Service? Service, KibanaTask? DeployedTask, IReadOnlyList<EcsTask> Tasks)
 {
     public const string PermissionsHint =
         "GitHub's deploy role needs the IAM policy deploy-kibana; if it is missing, ask an AWS administrator to run ProvisionInfra";
@@ -35,7 +35,7 @@ internal sealed record KibanaState(Service? Service, KibanaTask? IsRunning, IRea
     /// True while tasks of an earlier ECS deployment are running. Changing subnets or target groups starts a new deployment even if the
     /// revision is the same.
     /// </summary>
-    public bool HasFormerTasks => LiveTasks.Any(task => task.StartedBy != PrimaryDeployment?.Id);
+    public bool HasOutdatedTasks => LiveTasks.Any(task => task.StartedBy != PrimaryDeployment?.Id);
 
     public bool HasRolloutFailed => PrimaryDeployment?.RolloutState == DeploymentRolloutState.FAILED;
 
@@ -73,7 +73,7 @@ internal sealed record KibanaState(Service? Service, KibanaTask? IsRunning, IRea
         return new(service, deployedTask, [.. ownTasks]);
     }
 
-    public override string ToString() => Problem ?? $"{IsRunning?.Version}, healthy";
+    public override string ToString() => Problem ?? $"{DeployedTask?.Version}, healthy";
 
     private string DescribeLastStop()
     {

@@ -64,7 +64,7 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
 
         async Task<XElement?> CallAsync()
         {
-            using var http = aws.Signed(Service);
+            using var http = aws.SigningClient(Service);
             using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ApiVersion), new(arnField, arn)]);
             try
             {

@@ -13,7 +13,7 @@ namespace Quorum.Local;
 internal sealed record PullResult(bool Succeeded, string Message)
 {
     public static PullResult Failed(string image, string why) =>
-        new(false, $"{image} could not be pulled: {LiveProgress.Flat(why)}");
+        new(false, $"{image} could not be pulled: {LiveProgress.SingleLine(why)}");
 }
 
 /// <summary>The Docker engine that would run the local cluster: its memory and its images.</summary>

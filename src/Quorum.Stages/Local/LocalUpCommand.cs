@@ -54,7 +54,7 @@ internal sealed record LocalUpCommand : Command
         run.Progress.Report(new("embedded AWS", "checking", Detail: localSettings.LocalEndpoint));
 
         var engine = await PrepareEngineAsync(run, localSettings, isDryRun);
-        var process = new LocalCloudProcess(localSettings, clock) { Obstacle = engine.WhySimulated };
+        var process = new LocalCloudProcess(localSettings, clock) { SimulationReason = engine.WhySimulated };
         var (health, started) = await process.EnsureStartedAsync(LocalCloudProgram.Location, run.Cancellation);
 
         RequireRuntime(requested, health, engine);
@@ -89,7 +89,7 @@ internal sealed record LocalUpCommand : Command
 
         var running = await new LocalCloudProcess(localSettings, run.Context.Clock).FindAsync(run.Cancellation);
         var savedRuntime = new LocalCloudFolder(localSettings).SavedRuntime();
-        if (savedRuntime is null && !isDryRun) LocalWatermarks.Decide(localSettings);
+        if (savedRuntime is null && !isDryRun) LocalWatermarks.UpdateMarkerFile(localSettings);
 
         var autoRuntime = localSettings.LocalRuntime == "auto" ? savedRuntime : null;
         var runtime = running?.Runtime ?? autoRuntime ?? localSettings.LocalRuntime;

@@ -17,7 +17,7 @@ internal static class LocalWatermarks
 
     private const string WatermarkPrefix = "cluster.routing.allocation.disk.watermark.";
 
-    public static void Decide(QuorumSettings settings)
+    public static void UpdateMarkerFile(QuorumSettings settings)
     {
         var markerPath = Path.Combine(settings.LocalFolder, MarkerFile);
         if (AreDeclared(settings)) File.Delete(markerPath);

@@ -17,7 +17,7 @@ internal sealed record MemoryRequirement(int Nodes, bool HasKibana)
     public int MiB => Nodes * NodeMiB + (HasKibana ? KibanaMiB : 0);
 
     /// <summary>The required memory in GiB, as text with the unit.</summary>
-    public string RoundedText => GiB(MiB, Math.Ceiling);
+    public string RoundedText => FormatGiB(MiB, Math.Ceiling);
 
     public static int MaxNodesFor(int engineMiB) => engineMiB / NodeMiB;
 
@@ -27,10 +27,10 @@ internal sealed record MemoryRequirement(int Nodes, bool HasKibana)
     public string DescribeShortage(int engineMiB)
     {
         var what = HasKibana ? $"{Nodes} real nodes and Kibana" : $"{Nodes} real nodes";
-        return $"the Docker engine has {GiB(engineMiB, Math.Floor)} of memory, and {what} need {RoundedText}";
+        return $"the Docker engine has {FormatGiB(engineMiB, Math.Floor)} of memory, and {what} need {RoundedText}";
     }
 
-    private static string GiB(int mebibytes, Func<double, double> round)
+    private static string FormatGiB(int mebibytes, Func<double, double> round)
     {
         var tenths = round(mebibytes * 10 / 1024.0);
         return string.Create(CultureInfo.InvariantCulture, $"{tenths / 10:0.0} GiB");

@@ -31,7 +31,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     internal bool IsDisabled { get; init; }
 
     /// <summary>Whether the login has an API key. If null, an existing login keeps its setting and a new login gets no API key.</summary>
-    internal ApiKeySetting? Key { get; init; }
+    internal ApiKeySetting? KeySetting { get; init; }
 
     /// <summary>
     /// True if <c>cluster/users.yml</c> allows this person to change their own password. SSM then stores only the initial password.
@@ -83,7 +83,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     /// </summary>
     /// <param name="indices">Index names or patterns.</param>
     internal static Account Shipper(string name, IEnumerable<string> indices) =>
-        With(name, $"quorum_shipper_{name}", indices, ["create_doc", "auto_configure"]);
+        WithIndexRole(name, $"quorum_shipper_{name}", indices, ["create_doc", "auto_configure"]);
 
     /// <summary>Returns an account for a metrics collector, which can read statistics but no documents.</summary>
     internal static Account Monitoring(string name)
@@ -94,7 +94,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
 
     /// <param name="indices">Index names or patterns.</param>
     public static Account Reader(string name, IEnumerable<string> indices) =>
-        With(name, $"quorum_reader_{name}", indices, ["read", "view_index_metadata"]);
+        WithIndexRole(name, $"quorum_reader_{name}", indices, ["read", "view_index_metadata"]);
 
     internal bool IsReader => Roles.Intersect(Reader(Name, []).Roles).Any();
 
@@ -127,7 +127,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
             + $"Every application owns the indices NAME-*, so an application named {namePrefix} would also own the indices of {name}";
     }
 
-    private static Account With(string name, string role, IEnumerable<string> indices, string[] permissions)
+    private static Account WithIndexRole(string name, string role, IEnumerable<string> indices, string[] permissions)
     {
         var indexPrivileges = indices.Distinct().Select(pattern => new IndexRights(pattern, permissions));
         var ownRole = new ClusterRole(role, [.. ConnectPrivileges], [.. indexPrivileges]);

@@ -13,7 +13,7 @@ namespace Quorum.Logins;
 /// <remarks>The superuser owns all these keys, so that applications need no privilege to create API keys.</remarks>
 internal sealed class AccountKeys(SecretStore store, SecretNames names, ElasticsearchClient superuser, IClock clock)
 {
-    private const string Lost = "is missing from the cluster";
+    private const string MissingKeyProblem = "is missing from the cluster";
 
     private readonly PublishedKeys _published = new(store, names);
     private readonly List<string> _changes = [];
@@ -149,7 +149,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             if (user == missingKey?.User.Username) continue;
 
             var problem = ProblemOf(keys.GetValueOrDefault(id));
-            if (problem == Lost) _warnings.Add($"the API key of {user} {Lost}");
+            if (problem == MissingKeyProblem) _warnings.Add($"the API key of {user} {MissingKeyProblem}");
 
             if (problem is null && keyUsers.TryGetValue(user, out var keyUser)) usersByKeptKeyId[id] = keyUser;
             else await _published.DeleteKeyIdAsync(account, user, cancellation);
@@ -192,7 +192,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// <returns>Null for a key that works.</returns>
     private string? ProblemOf(ApiKeyInfo? key)
     {
-        if (key is null) return Lost;
+        if (key is null) return MissingKeyProblem;
         if (key.Invalidated) return "was invalidated";
         return key.IsValidAt(clock.Now) ? null : "has expired";
     }

@@ -39,7 +39,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
                 Declared = IsDeclared(user),
                 IsDisabled = IsDisabled(user),
                 OwnsPassword = MayChangePassword(user),
-                Key = ApiKeySetting.FromMetadata(user.Metadata),
+                KeySetting = ApiKeySetting.FromMetadata(user.Metadata),
             })
             .OrderBy(account => account.Name, StringComparer.Ordinal),
     ];
@@ -50,7 +50,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     /// <exception cref="StageException">A user name that the account needs is taken by a user that Quorum did not create.</exception>
     public async Task<bool> EnsureAsync(Account account, CancellationToken cancellation)
     {
-        if (account.Key is { IsWanted: true })
+        if (account.KeySetting is { IsWanted: true })
         {
             var users = await UsersAsync(account.Name, cancellation);
             if (!users.Any(AccountKeys.ShouldHaveKey)) await Keys.RequireTunnelAsync(account.Name, cancellation);
@@ -67,7 +67,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var users = await UsersAsync(account.Name, cancellation);
         account = await WithCurrentPermissionsAsync(account, cancellation);
         var storedKey = ApiKeySetting.FromMetadata(users.Count > 0 ? users[0].Metadata : null);
-        account = account with { Key = account.Key ?? storedKey };
+        account = account with { KeySetting = account.KeySetting ?? storedKey };
 
         var role = account.OwnRole;
         var roleChanged = role is not null && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
@@ -94,7 +94,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         bool IsUpToDate(NativeUser user) =>
             user.Roles.ToHashSet().SetEquals(account.Roles)
-            && ApiKeySetting.FromMetadata(user.Metadata) == account.Key
+            && ApiKeySetting.FromMetadata(user.Metadata) == account.KeySetting
             && IsDeclared(user) == account.Declared
             && MayChangePassword(user) == account.OwnsPassword
             && !IsDisabled(user);
@@ -180,7 +180,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         foreach (var privilege in missing) privileges.Add((JsonNode)privilege);
 
         if (usesKibana && role["applications"] is JsonArray { Count: 0 } applications)
-            applications.Add(ClusterRole.InKibana);
+            applications.Add(ClusterRole.KibanaPrivileges);
     }
 
     /// <summary>Creates a new login and stores it in SSM. The previous login works until <see cref="RetireAsync"/>.</summary>
@@ -355,7 +355,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             [AccountKey] = account.Name,
             [DeclaredKey] = account.Declared,
         };
-        if (account.Key is { IsWanted: true }) metadata[ApiKeySetting.Field] = $"{account.Key}";
+        if (account.KeySetting is { IsWanted: true }) metadata[ApiKeySetting.Field] = $"{account.KeySetting}";
         if (account.OwnsPassword) metadata[OwnPasswordKey] = true;
         return new(name, account.Roles, metadata);
     }

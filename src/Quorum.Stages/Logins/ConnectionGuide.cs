@@ -10,7 +10,7 @@ namespace Quorum.Logins;
 /// <param name="caPem">Null when the cluster has security disabled.</param>
 internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infra, string name, Uri address, string? caPem)
 {
-    private static readonly (string File, string Resource, string Program)[] AllSamples =
+    private static readonly (string File, string Resource, string RunCommand)[] AllSamples =
     [
         ("hello.cs", "hello.cs.txt", "dotnet run"),
         ("hello.py", "hello.py", "python3"),
@@ -34,7 +34,7 @@ internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infr
         ("Security group", infra.ClientSecurityGroupId ?? $"{infra.ClusterName}-clients"),
     ];
 
-    private (string File, string Resource, string Program)[] Samples => IsApplication ? AllSamples : [];
+    private (string File, string Resource, string RunCommand)[] Samples => IsApplication ? AllSamples : [];
 
     private IEnumerable<(string Name, string Arn)> Secrets =>
         Parameters().Select(each => (each.Name, infra.ParameterArn(each.Parameter)));
@@ -57,9 +57,9 @@ internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infr
         var policyNote = caPem is null ? "" : ", and policy.json for the task's execution role";
         yield return $"{"For ECS",-16}{_folder}/container.json{policyNote}";
         yield return $"{"For bash",-16}{ShellCommand.Of($"source {_folder}/env.sh")}";
-        foreach (var (file, _, program) in Samples)
+        foreach (var (file, _, runCommand) in Samples)
         {
-            var sample = new ShellCommand([.. program.Split(' '), $"{_folder}/{file}"]);
+            var sample = new ShellCommand([.. runCommand.Split(' '), $"{_folder}/{file}"]);
             yield return $"{"A sample",-16}{sample}";
         }
 

@@ -51,7 +51,7 @@ internal abstract record LoginCommand : Command
         _ => $"would delete the role, users and stored passwords of {request.Name}, but keep all indices",
     });
 
-    public override Advice Finish => Request.FullCommand;
+    public override Advice ResumeCommand => Request.FullCommand;
 
     public override void Check() => _ = Request;
 
@@ -59,7 +59,7 @@ internal abstract record LoginCommand : Command
     /// Returns whether to record the failed command as unfinished. After an API error, Quorum assumes that the change is half done, such as
     /// a user without credentials in SSM. A refused command counts only if it was resuming such a change.
     /// </summary>
-    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
+    public override async Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure)
     {
         if (failure is not StageException { InnerException: null }) return true;
         if (run.Work.Resumed is null || Request.Action == LoginAction.Retire) return false;
@@ -107,7 +107,7 @@ internal abstract record LoginCommand : Command
 
         var outcome = Request.Action == LoginAction.Create
             ? await CreateAsync(accounts, wanted, existing, run.Cancellation)
-            : await ChangeAsync(run, accounts, name, existing);
+            : await ApplyActionAsync(run, accounts, name, existing);
         if (Request is { Kind: AccountKind.Reader, Action: LoginAction.Create or LoginAction.Rotate })
         {
             var readCommand = ConnectionGuide.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
@@ -124,7 +124,7 @@ internal abstract record LoginCommand : Command
         var accounts = ClusterAccounts.Of(users);
         foreach (var account in accounts)
         {
-            var keyNote = account.Key is { IsWanted: true } ? ", with an API key" : "";
+            var keyNote = account.KeySetting is { IsWanted: true } ? ", with an API key" : "";
             var state = account switch
             {
                 { IsDisabled: true } => " (disabled)",
@@ -167,8 +167,8 @@ internal abstract record LoginCommand : Command
     private void RequireManagedByThisCommand(Account existing, Account wanted)
     {
         var name = existing.Name;
-        var changesEntry = Request.Indices.Count > 0 || Request.Permissions is not null || Request.Key is not null;
-        if (existing.Declared && (Request.Action == LoginAction.Remove || changesEntry))
+        var changesDeclaration = Request.Indices.Count > 0 || Request.Permissions is not null || Request.Key is not null;
+        if (existing.Declared && (Request.Action == LoginAction.Remove || changesDeclaration))
             throw new StageException(
                 $"{name} is declared in cluster/users.yml. "
                     + "This command cannot remove that login or change its settings.",
@@ -196,16 +196,16 @@ internal abstract record LoginCommand : Command
 
         var keepsPermissions = existing is not null && (existing.Declared || indices.Length == 0);
         var account = keepsPermissions ? existing! : await accounts.WithCurrentPermissionsAsync(wanted, cancellation);
-        var changed = await accounts.EnsureAsync(account with { Key = Request.Key }, cancellation);
+        var changed = await accounts.EnsureAsync(account with { KeySetting = Request.Key }, cancellation);
 
         var summary = keepsPermissions ? $"{wanted.Name} has a login" : $"{wanted.Name} may {PermissionVerb} {indices}";
-        var tool = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
-        var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : tool.With("--connect-as", wanted.Name);
+        var connectCommand = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
+        var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : connectCommand.With("--connect-as", wanted.Name);
         var outcome = Outcome(changed, summary).Advising(next);
 
         var changesLifetime = Request.Key is { IsWanted: true }
-            && existing?.Key is { IsWanted: true }
-            && Request.Key != existing.Key;
+            && existing?.KeySetting is { IsWanted: true }
+            && Request.Key != existing.KeySetting;
         if (changesLifetime)
         {
             var rotate = Request.AdviceTo(LoginAction.Rotate);
@@ -223,7 +223,7 @@ internal abstract record LoginCommand : Command
         return new([new($"{Request.Kind}Indices", "", $"expected the indices that {wanted.Name} may {PermissionVerb}, e.g. {example}")]);
     }
 
-    private async Task<StageOutcome> ChangeAsync(
+    private async Task<StageOutcome> ApplyActionAsync(
         CommandRun run, ClusterAccounts accounts, string name, Account? existing)
     {
         var cancellation = run.Cancellation;
@@ -278,7 +278,7 @@ internal abstract record LoginCommand : Command
     {
         var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
         var address = endpoint ?? await FirstNodeAsync(cluster, run.Cancellation);
-        address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
+        address = await EmbeddedNetwork.ReachableUrlAsync(run.Settings, address, run.Cancellation);
 
         var parameters = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Login(name), run.Cancellation);
         var guide = new ConnectionGuide(run.Settings, cluster.Infra, name, address, caPem)

@@ -12,7 +12,7 @@ namespace Quorum.Moving;
 /// </summary>
 internal sealed class AliasPlan
 {
-    private const string Writes = "is_write_index", Hidden = "is_hidden";
+    private const string IsWriteIndex = "is_write_index", IsHidden = "is_hidden";
 
     private readonly MovePlan _plan;
     private readonly OldState _old;
@@ -60,12 +60,12 @@ internal sealed class AliasPlan
     private void AddMovingIndices(string alias, List<IndexDescription> oldIndices, HashSet<string> localIndices)
     {
         var names = oldIndices.Select(index => index.Name).ToHashSet();
-        var earlier = localIndices.Where(index => !_copies.Contains(index) && names.Contains(index) && HasMoved(index)).ToHashSet();
-        var others = localIndices.Where(index => !_copies.Contains(index) && !earlier.Contains(index)).ToList();
+        var movedEarlier = localIndices.Where(index => !_copies.Contains(index) && names.Contains(index) && HasMoved(index)).ToHashSet();
+        var localOnly = localIndices.Where(index => !_copies.Contains(index) && !movedEarlier.Contains(index)).ToList();
         var writeIndex = WriteIndexOf(alias, oldIndices);
-        var takesWrites = writeIndex is not null && _movingIndices.Contains(writeIndex);
-        var conflicts = others.FindAll(other =>
-            earlier.Count == 0 || HasMoved(other) || ConflictsWith(other, alias, oldIndices[0], takesWrites));
+        var movesWriteIndex = writeIndex is not null && _movingIndices.Contains(writeIndex);
+        var conflicts = localOnly.FindAll(other =>
+            movedEarlier.Count == 0 || HasMoved(other) || ConflictsWith(other, alias, oldIndices[0], movesWriteIndex));
         if (FindNameConflict(alias, conflicts) is { } nameConflict)
         {
             Obstacles.Add(nameConflict);
@@ -73,20 +73,21 @@ internal sealed class AliasPlan
         }
 
         // If the alias has gained indices on this cluster, for example by a rollover, keep the write index that the alias has here.
-        var follows = others.Count == 0 || takesWrites;
-        var notYetMoved = names.Where(index => !_movingIndices.Contains(index) && !earlier.Contains(index)).ToList();
-        foreach (var index in oldIndices.Where(index => _movingIndices.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
+        var mirrorsOld = localOnly.Count == 0 || movesWriteIndex;
+        var notYetMoved = names.Where(index => !_movingIndices.Contains(index) && !movedEarlier.Contains(index)).ToList();
+        foreach (var index in oldIndices.Where(index =>
+            _movingIndices.Contains(index.Name) || (mirrorsOld && movedEarlier.Contains(index.Name))))
         {
             // While some of the alias's indices are not migrated yet, set is_write_index to false on all but the real write index.
             // Otherwise, if only one index has arrived, Elasticsearch would send the alias's writes to it.
             var options = index.Aliases[alias]!.DeepClone().AsObject();
-            if (notYetMoved.Count > 0 && index.Name != writeIndex) options[Writes] = false;
+            if (notYetMoved.Count > 0 && index.Name != writeIndex) options[IsWriteIndex] = false;
             Actions.Add(Action("add", index.Name, alias, options));
         }
 
         if (notYetMoved.Count == 0) return;
 
-        var refusal = writeIndex is not null && notYetMoved.Contains(writeIndex) && follows ? " and refuses writes" : "";
+        var refusal = writeIndex is not null && notYetMoved.Contains(writeIndex) && mirrorsOld ? " and refuses writes" : "";
         Limitations.Add($"the alias {alias} returns incomplete results{refusal} on this cluster "
             + $"until you also move its remaining indices: {RestoreSelection.Listed(notYetMoved)}");
     }
@@ -114,7 +115,7 @@ internal sealed class AliasPlan
             const string problem = "it is an alias on the old cluster, but an index or data stream here; "
                 + "a client may have written to this cluster too early";
             var isStream = _plan.Target.Indices.Keys.Any(index => RestoreSelection.StreamOf(index) == alias);
-            return new(alias, problem, Obstacle.Delete(alias, isStream ? "/_data_stream" : ""));
+            return new(alias, problem, Obstacle.DeleteRemedy(alias, isStream ? "/_data_stream" : ""));
         }
 
         if (conflicts.Count == 0) return null;
@@ -132,16 +133,17 @@ internal sealed class AliasPlan
     /// Returns true if Elasticsearch would refuse to add the moved index to the alias: the alias would have two write indices, or would be
     /// hidden on only some of its indices.
     /// </summary>
-    private bool ConflictsWith(string other, string alias, IndexDescription movingIndex, bool takesWrites)
+    private bool ConflictsWith(string other, string alias, IndexDescription movingIndex, bool movesWriteIndex)
     {
         var index = _plan.LocalIndices.GetValueOrDefault(other);
-        return (takesWrites && HasOption(index, alias, Writes)) || HasOption(index, alias, Hidden) != HasOption(movingIndex, alias, Hidden);
+        return (movesWriteIndex && HasOption(index, alias, IsWriteIndex))
+            || HasOption(index, alias, IsHidden) != HasOption(movingIndex, alias, IsHidden);
     }
 
     private static string? WriteIndexOf(string alias, List<IndexDescription> indices) =>
-        indices is [var only] && only.Aliases[alias]?[Writes] is null
+        indices is [var only] && only.Aliases[alias]?[IsWriteIndex] is null
             ? only.Name
-            : indices.Find(index => HasOption(index, alias, Writes))?.Name;
+            : indices.Find(index => HasOption(index, alias, IsWriteIndex))?.Name;
 
     private static bool HasOption(IndexDescription? index, string alias, string option) => $"{index?.Aliases[alias]?[option]}" == "true";
 

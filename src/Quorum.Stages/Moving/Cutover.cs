@@ -12,9 +12,9 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
 {
     public async Task AddAliasesAsync()
     {
-        if (plan.Old is null)
+        if (plan.OldCluster is null)
         {
-            if (!plan.TakesSnapshotsAliases)
+            if (!plan.RestoresAliases)
                 warn("no aliases were restored, because without --move-old-cluster Quorum cannot check them for conflicts "
                     + "with this cluster's aliases; add the aliases that you need with POST /_aliases");
             return;
@@ -27,7 +27,7 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
             Aliases = await client.AliasesAsync(cancellation),
             Names = await client.NamesInUseAsync(cancellation),
         };
-        var aliases = new AliasPlan(plan with { Target = target }, plan.Old);
+        var aliases = new AliasPlan(plan with { Target = target }, plan.OldCluster);
         if (aliases.Obstacles.Count > 0)
             throw MoveRefusedException.For(
                 "The moved indices still refuse writes, because their aliases cannot be added. These names are taken:",

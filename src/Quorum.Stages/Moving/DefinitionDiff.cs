@@ -13,7 +13,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     /// </summary>
     public const string PolicySetting = "index.lifecycle.name";
 
-    private const string RolledOver = "index.lifecycle.indexing_complete";
+    private const string RolledOverSetting = "index.lifecycle.indexing_complete";
 
     /// <summary>Settings that are never copied, because Elasticsearch or the move itself manages them.</summary>
     private static readonly string[] NeverCopied =
@@ -29,7 +29,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     ];
 
     /// <summary>The reduced replica count if this cluster has too few nodes for the original's replicas; otherwise null.</summary>
-    public int? FittingReplicas { get; init; }
+    public int? ReducedReplicas { get; init; }
 
     public bool HasOtherMappings => !JsonNode.DeepEquals(Copy.Definition.Mappings, Original.Definition.Mappings);
 
@@ -37,7 +37,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     /// True if the copy differs from its original in a way that only another restore can fix. Elasticsearch has no API to remove a mapped
     /// field or to set an index's rollover time.
     /// </summary>
-    public bool NeedsRestore => HasOtherMappings || Copy.Definition[RolledOver] != Original.Definition[RolledOver];
+    public bool NeedsRestore => HasOtherMappings || Copy.Definition[RolledOverSetting] != Original.Definition[RolledOverSetting];
 
     /// <summary>
     /// The settings to update on the copied index. A null value removes a setting. The lifecycle policy is not copied here, because it is
@@ -69,7 +69,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     private JsonNode? DesiredValue(string setting) => setting switch
     {
         PolicySetting => null,
-        SurplusReplicas.Setting when FittingReplicas is { } replicas => $"{replicas}",
+        SurplusReplicas.Setting when ReducedReplicas is { } replicas => $"{replicas}",
         _ => Original.Definition.Settings[setting],
     };
 

@@ -24,13 +24,13 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
         {
             var refusal = await RefusalOfAsync(PutAsync([.. batch]));
             if (refusal?.Contains("non dynamic", StringComparison.Ordinal) == true) staticChanges.AddRange(batch);
-            else WarnOf(refusal, [.. batch]);
+            else WarnIfRefused(refusal, [.. batch]);
         }
 
         foreach (var indexChanges in staticChanges.GroupBy(change => change.Index))
         {
             await client.CloseIndexAsync(indexChanges.Key, cancellation);
-            WarnOf(await RefusalOfAsync(PutAsync([.. indexChanges])), [.. indexChanges]);
+            WarnIfRefused(await RefusalOfAsync(PutAsync([.. indexChanges])), [.. indexChanges]);
             await client.OpenIndexAsync(indexChanges.Key, cancellation);
         }
 
@@ -63,7 +63,7 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
         return client.ChangeSettingsOfAsync(IndicesOf(changes), settings, cancellation);
     }
 
-    private void WarnOf(string? refusal, List<Change> changes)
+    private void WarnIfRefused(string? refusal, List<Change> changes)
     {
         if (refusal is null) return;
 

@@ -18,12 +18,17 @@ internal sealed class FinalComparison(
     /// </summary>
     public async Task<List<Obstacle>> DifferencesAsync(List<IndexSettings> copies, OldCluster? oldCluster)
     {
-        var primaries = await client.PrimaryFactsAsync(copies, cancellation);
+        var primaries = await client.PrimaryStatisticsAsync(copies, cancellation);
         var old = oldCluster is null
             ? null
-            : plan.Old! with { Primaries = await oldCluster.QueryAsync(oldClient => oldClient.PrimaryFactsAsync(copies, cancellation)) };
+            : plan.OldCluster! with
+            {
+                Primaries = await oldCluster.QueryAsync(oldClient => oldClient.PrimaryStatisticsAsync(copies, cancellation))
+            };
 
-        var created = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Selects(index) && plan.Old!.LacksIndex(index))
+        var created = old?.Primaries
+            .Select(index => index.Key)
+            .Where(index => plan.Request.Selects(index) && plan.OldCluster!.LacksIndex(index))
             ?? [];
         return
         [
@@ -39,7 +44,7 @@ internal sealed class FinalComparison(
 
     public async Task<List<string>> LinesAsync()
     {
-        var oldClusterText = plan.Old is null ? "" : "; each shard's document count and last write match the old cluster";
+        var oldClusterText = plan.OldCluster is null ? "" : "; each shard's document count and last write match the old cluster";
         var pending = plan.Pending;
         var lines = new List<string>();
         foreach (var index in pending)

@@ -15,12 +15,12 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         var hiddenFromLogin = old.Primaries.Select(index => index.Key).Where(IsSelected).Except(old.Indices.Keys);
         var withoutStatistics = originals.Where(index => MoveMark.WriteCountOf(old.Primaries[index]) is null);
         var closed = plan.Copies.FindAll(index => old.Indices.ContainsKey(index) && !old.IsOpen(index));
-        var soleCopies = plan.Copies.FindAll(index => old.LacksIndex(index) && !plan.SavedIndices.Contains(index));
+        var soleCopies = plan.Copies.FindAll(index => old.LacksIndex(index) && !plan.IndicesInAnySnapshot.Contains(index));
 
         // An index that was created after the snapshot blocks only the final MoveIn run. Earlier runs can ignore the index, because the
         // next snapshot will include it.
-        var unsaved = originals.Except(plan.Indices);
-        unsaved = plan.Request.IsLast ? unsaved.Union(plan.NewerThanSnapshot) : unsaved.Except(plan.NewerThanSnapshot);
+        var notInSnapshot = originals.Except(plan.Indices);
+        notInSnapshot = plan.Request.IsLast ? notInSnapshot.Union(plan.NewerThanSnapshot) : notInSnapshot.Except(plan.NewerThanSnapshot);
 
         List<Obstacle> obstacles =
         [
@@ -32,7 +32,10 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
                 withoutStatistics,
                 "one of its shards reports no statistics on the old cluster, so its copy cannot be verified",
                 "make the index green on the old cluster, and grant the login the index privilege monitor"),
-            .. ForEachIndex(unsaved, "it exists on the old cluster, but is missing from this snapshot", "take a snapshot that includes it"),
+            .. ForEachIndex(
+                notInSnapshot,
+                "it exists on the old cluster, but is missing from this snapshot",
+                "take a snapshot that includes it"),
             .. ForEachIndex(
                 closed,
                 "it has been closed on the old cluster, so its copy cannot be compared",

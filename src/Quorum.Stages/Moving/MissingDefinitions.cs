@@ -17,7 +17,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
 {
     private const string Folder = $"move-in/{ClusterFolder.Name}";
 
-    private readonly HashSet<Id> _written = [];
+    private readonly HashSet<Id> _exportedIds = [];
 
     public List<string> Warnings { get; } = [];
 
@@ -34,7 +34,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         {
             var id = definition.Id;
             artifacts.WriteText($"{Folder}/{id.Kind.Folder}/{id.Name}.json", $"{definition.Body.ToJsonString(JsonFormats.Readable)}\n");
-            _written.Add(id);
+            _exportedIds.Add(id);
         }
 
         await CompareSettingsAsync(old);
@@ -48,16 +48,18 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     /// <summary>Checks that the definitions referenced by the index settings exist on this cluster.</summary>
     public async Task CheckAsync(IEnumerable<IndexSettings> indices)
     {
-        foreach (var users in await new IndexDependencies(client, cancellation).FindMissingAsync(indices))
+        foreach (var dependents in await new IndexDependencies(client, cancellation).FindMissingAsync(indices))
         {
-            var id = users.Key;
+            var id = dependents.Key;
             var what = $"this cluster lacks the {id}";
             if (id.Kind == Kind.Synonyms)
-                Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{FixFor(id)}, then run {Advice.Deploy}")));
+                Obstacles.AddRange(dependents.Select(index => new Obstacle(index, what, $"{FixFor(id)}, then run {Advice.Deploy}")));
             else if (id.Kind == Kind.Ilm)
-                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}. {IndexDependencies.DangerOfAPolicy(users)}");
+                Warnings.Add(
+                    $"{what} used by {RestoreSelection.Listed(dependents)}; {FixFor(id)}. "
+                        + $"{IndexDependencies.NewPolicyWarning(dependents)}");
             else
-                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}");
+                Warnings.Add($"{what} used by {RestoreSelection.Listed(dependents)}; {FixFor(id)}");
         }
     }
 
@@ -132,7 +134,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
     }
 
-    private string FixFor(Id id) => _written.Contains(id)
+    private string FixFor(Id id) => _exportedIds.Contains(id)
         ? $"copy artifacts/{Folder}/{id.Kind.Folder} into {ClusterFolder.Name}/"
         : $"add the missing definitions to {ClusterFolder.Name}/{id.Kind.Folder}";
 

@@ -36,7 +36,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         }
 
         // Unregister the old cluster's snapshot repository, which an interrupted MoveIn run leaves registered.
-        foreach (var from in run.Work.HandledAs(WorkHandling.Drops).Select(round => round.ValueOf("--move-from")).OfType<string>())
+        foreach (var from in run.Work.HandledAs(WorkHandling.Supersedes).Select(round => round.ValueOf("--move-from")).OfType<string>())
             await client.DeleteRepositoryAsync(RestoreSource.NameOf(from), run.Cancellation);
         return outcome;
     }
@@ -55,13 +55,14 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
 
     private async Task RequireNoLocalWritesAsync(List<IndexSettings> copies)
     {
-        var primaries = await client.PrimaryFactsAsync(copies, run.Cancellation);
-        var used = copies.Where(MayHaveWrites).Select(copy => copy.Name).ToList();
-        if (used.Count == 0) return;
+        var primaries = await client.PrimaryStatisticsAsync(copies, run.Cancellation);
+        var maybeModified = copies.Where(MayHaveWrites).Select(copy => copy.Name).ToList();
+        if (maybeModified.Count == 0) return;
 
         throw new MoveRefusedException(
-            $"Nothing was deleted, because {RestoreSelection.Listed(used)} may hold writes that only this cluster has.",
-            $"to keep that data and delete only the other copied indices, run {UnfinishedMove.KeepAdvice(used)}, then run {Advice.Rerun}");
+            $"Nothing was deleted, because {RestoreSelection.Listed(maybeModified)} may hold writes that only this cluster has.",
+            $"to keep that data and delete only the other copied indices, "
+                + $"run {UnfinishedMove.KeepAdvice(maybeModified)}, then run {Advice.Rerun}");
 
         bool MayHaveWrites(IndexSettings copy)
         {
@@ -82,7 +83,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
 
         // The copies still have the old cluster's ILM progress, which a later policy would resume.
-        var release = MoveMark.ReleaseSettings;
+        var release = MoveMark.CompletionSettings;
         release[LifecycleMark.Setting] = $"{LifecycleMark.Blank}";
         await client.ChangeSettingsOfAsync(move.Indices, release, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up, and kept the copied indices, which are now ready for writes: {move}")

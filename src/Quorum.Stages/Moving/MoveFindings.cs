@@ -19,7 +19,7 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
         MovePlan plan, ElasticsearchClient client, OldCluster? oldCluster, ArtifactStore artifacts, CancellationToken cancellation)
     {
         var obstacles = new RoundObstacles(plan).Find();
-        if (plan.Old is not { } old) return new(obstacles);
+        if (plan.OldCluster is not { } old) return new(obstacles);
 
         var originals = plan.Originals;
         var definitions = new MissingDefinitions(client, artifacts, cancellation);

@@ -23,7 +23,7 @@ internal sealed record MoveInCommand(
     string? Confirm)
     : Command
 {
-    public override bool SharesFacts => false;
+    public override bool UsesFactCache => false;
 
     public override Effect Effect => Effect.ChangesCluster;
 
@@ -37,7 +37,7 @@ internal sealed record MoveInCommand(
     /// Returns whether to record the failed run as unfinished work to resume. A run that Quorum's own checks refused is not recorded,
     /// because resuming it would only be refused again.
     /// </summary>
-    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+    public override async Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) =>
         failure is not MoveRefusedException || await new LifecycleHold(await ClientAsync(run), run.Cancellation).IsActiveAsync();
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -85,7 +85,7 @@ internal sealed record MoveInCommand(
         CommandRun run, ElasticsearchClient client, RestoreSource source, Func<MoveRound, Task<StageOutcome>> work)
     {
         var request = Request;
-        var readVariable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        var readVariable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
         using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, readVariable, run.Context.Clock);
         try
         {

@@ -13,9 +13,9 @@ namespace Quorum.Moving;
 /// <param name="Source">Identifies the snapshot repository that the index was restored from.</param>
 /// <param name="SnapshotStartMillis">When the snapshot began, in milliseconds since 1970.</param>
 /// <param name="HasAliases">True if the index's aliases were restored from the snapshot.</param>
-/// <param name="Writes">The index's number of write operations when it was restored. Null until they are counted.</param>
+/// <param name="WriteCount">The index's number of write operations when it was restored. Null until they are counted.</param>
 /// <param name="Bytes">The index's size in the snapshot. Null until it is recorded, or if the stored mark lacks this field.</param>
-internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool HasAliases, long? Writes = null, long? Bytes = null)
+internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool HasAliases, long? WriteCount = null, long? Bytes = null)
 {
     public const string Setting = "index.routing.allocation.exclude.quorum_move";
     public const string BlockSetting = "index.blocks.write";
@@ -34,7 +34,7 @@ internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool Ha
     /// The settings update that completes the migration of an index. It removes the write block, and the setting that marks the index as an
     /// unfinished copy.
     /// </summary>
-    public static JsonObject ReleaseSettings => new() { [Setting] = null, [BlockSetting] = null, [ArchivedSettings] = null };
+    public static JsonObject CompletionSettings => new() { [Setting] = null, [BlockSetting] = null, [ArchivedSettings] = null };
 
     /// <summary>
     /// True if the old cluster's index was read-only before its writers were stopped for the move. The copied index then stays read-only.
@@ -60,16 +60,17 @@ internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool Ha
         return lastWrites.Count == 0 || lastWrites.Contains(null) ? null : lastWrites.Sum(last => last + 1);
     }
 
-    public bool ShowsLaterWrites(long? writes) => writes is not null && Writes is not null && writes != Writes;
+    public bool ShowsLaterWrites(long? writes) => writes is not null && WriteCount is not null && writes != WriteCount;
 
     /// <summary>
     /// Returns true if Quorum cannot check whether clients have written to the copied index. This happens when the index is fully restored
     /// and open, but one of its primary shards does not respond.
     /// </summary>
-    public bool MayHaveUnseenWrites(IndexSettings copy, long? writes) => writes is null && Writes is not null && !copy.IsClosed;
+    public bool MayHaveUnseenWrites(IndexSettings copy, long? writes) => writes is null && WriteCount is not null && !copy.IsClosed;
 
     public override string ToString() =>
-        $"{Source}_{SnapshotStartMillis}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}{(StaysReadOnly ? $"_{ReadOnlyFlag}" : "")}";
+        $"{Source}_{SnapshotStartMillis}_{(HasAliases ? "aliases" : "plain")}_{WriteCount}_{Bytes}"
+            + $"{(StaysReadOnly ? $"_{ReadOnlyFlag}" : "")}";
 
     private static long? ParseNumber(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -22,16 +22,16 @@ internal sealed record MovePlan(
     /// The old cluster's state, or null if the user did not specify its address. The state is read from the running cluster, because the
     /// snapshot API does not return an index's settings, mappings or aliases.
     /// </summary>
-    public OldState? Old { get; init; }
+    public OldState? OldCluster { get; init; }
 
     /// <summary>The settings, mappings and aliases of this cluster's indices. Empty unless <c>--move-old-cluster</c> is set.</summary>
     public IReadOnlyDictionary<string, IndexDescription> LocalIndices { get; init; } = new Dictionary<string, IndexDescription>();
 
     /// <summary>The indices that any snapshot of the repository holds.</summary>
-    public IReadOnlySet<string> SavedIndices { get; init; } = new HashSet<string>();
+    public IReadOnlySet<string> IndicesInAnySnapshot { get; init; } = new HashSet<string>();
 
     /// <summary>The selected indices in the snapshot, except those that have since been closed or deleted on the old cluster.</summary>
-    public List<string> Indices => [.. Request.NamesIn(Snapshot).Except(Streams).Where(index => Old?.IsOpen(index) ?? true)];
+    public List<string> Indices => [.. Request.NamesIn(Snapshot).Except(Streams).Where(index => OldCluster?.IsOpen(index) ?? true)];
 
     public List<string> Streams =>
         [.. Request.NamesIn(Snapshot).Except(Snapshot.Indices).Except(Snapshot.Failures.Select(failure => failure.Index))];
@@ -49,7 +49,7 @@ internal sealed record MovePlan(
     /// </remarks>
     public List<string> DeletedAtSource =>
     [
-        .. Copies.Where(index => Old is not null && Old.LacksIndex(index) && SavedIndices.Contains(index))
+        .. Copies.Where(index => OldCluster is not null && OldCluster.LacksIndex(index) && IndicesInAnySnapshot.Contains(index))
             .Except(Request.IsLast ? [] : Snapshot.Indices),
     ];
 
@@ -58,10 +58,11 @@ internal sealed record MovePlan(
     {
         get
         {
-            if (Old is null) return [];
+            if (OldCluster is null) return [];
 
-            var variants = new IndexNameVariants(Old.Indices.Keys, index => Old.Primaries[index].Count());
-            var selected = Old.Indices.Values.Where(index => Request.Selects(index.Name) && !Request.IsDuplicate(index.Name, variants));
+            var variants = new IndexNameVariants(OldCluster.Indices.Keys, index => OldCluster.Primaries[index].Count());
+            var selected = OldCluster.Indices.Values
+                .Where(index => Request.Selects(index.Name) && !Request.IsDuplicate(index.Name, variants));
             return [.. selected.Where(index => !index.Definition.IsClosed)];
         }
     }
@@ -73,7 +74,7 @@ internal sealed record MovePlan(
     /// True when aliases are restored from the snapshot. They cannot be inspected before the restore, so this is done only if this cluster
     /// has no aliases that they could conflict with.
     /// </summary>
-    public bool TakesSnapshotsAliases => Old is null && AliasesInUse.Count == 0;
+    public bool RestoresAliases => OldCluster is null && AliasesInUse.Count == 0;
 
     public List<string> AliasesInUse =>
     [
@@ -91,23 +92,23 @@ internal sealed record MovePlan(
     /// </summary>
     public bool StaysReadOnly(string index) => IsOriginalReadOnly(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
 
-    public bool IsOriginalReadOnly(string index) => Old?.Indices.GetValueOrDefault(index)?.Settings is { } original
+    public bool IsOriginalReadOnly(string index) => OldCluster?.Indices.GetValueOrDefault(index)?.Settings is { } original
         && (original.IsOn(MoveMark.BlockSetting) || original.IsOn("index.blocks.read_only"));
 
     public IndexDetail DetailOf(string index) => Snapshot.IndexDetails.GetValueOrDefault(index) ?? new(0, 0);
 
     /// <summary>Returns whether the index has already been fully restored from the selected snapshot.</summary>
     public bool IsRestored(string index) =>
-        MarkOf(index) is { Writes: not null } mark && mark.SnapshotStartMillis == Snapshot.StartTimeInMillis;
+        MarkOf(index) is { WriteCount: not null } mark && mark.SnapshotStartMillis == Snapshot.StartTimeInMillis;
 
     /// <summary>Returns whether the index has a different number of shards in the snapshot, which prevents restoring over it.</summary>
-    public bool HasOtherShards(string index) => DetailOf(index).ShardCount is > 0 and var shards && shards != Primaries[index].Count();
+    public bool ShardCountDiffers(string index) => DetailOf(index).ShardCount is > 0 and var shards && shards != Primaries[index].Count();
 
     /// <summary>Returns how a copied index's settings and mappings differ from its original on the old cluster.</summary>
     /// <returns>Null if the copy or the original is not found.</returns>
     public DefinitionDiff? DiffOf(string index) =>
-        LocalIndices.TryGetValue(index, out var copy) && Old?.OriginalOf(copy.Settings) is { } original
-            ? new(copy, original) { FittingReplicas = SurplusReplicas.ReducedCount(Target, original.Settings) }
+        LocalIndices.TryGetValue(index, out var copy) && OldCluster?.OriginalOf(copy.Settings) is { } original
+            ? new(copy, original) { ReducedReplicas = SurplusReplicas.ReducedCount(Target, original.Settings) }
             : null;
 
     /// <summary>
@@ -129,7 +130,7 @@ internal sealed record MovePlan(
     /// </remarks>
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes
-        && MoveVerification.CompareWithOld(Target.Indices[index], Primaries, Old!) is null;
+        && MoveVerification.CompareWithOld(Target.Indices[index], Primaries, OldCluster!) is null;
 
     /// <summary>
     /// Returns whether the old cluster's index was created after the snapshot began. The snapshot's start time is inexact, so the final

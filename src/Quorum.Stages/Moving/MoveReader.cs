@@ -15,7 +15,7 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         // Send these requests in parallel to shorten the downtime: applications cannot write during the final run of a migration.
         var oldStateTask = old?.ReadAsync(request, cancellation);
         var localIndicesTask = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
-        var snapshotsTask = ListAsync();
+        var snapshotsTask = ListSnapshotsAsync();
         var targetTask = RestoreSite.ReadAsync(client, cancellation);
         await Task.WhenAll(oldStateTask ?? Task.CompletedTask, localIndicesTask ?? Task.CompletedTask, snapshotsTask, targetTask);
 
@@ -23,20 +23,21 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         var target = await targetTask;
         MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), target.Oldest);
 
-        var withSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
-        var primaries = await client.PrimaryFactsAsync(target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
-        return new(request, source.Key, withSizes.Single(), target, primaries)
+        var snapshotWithSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
+        var primaries = await client.PrimaryStatisticsAsync(
+            target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
+        return new(request, source.Key, snapshotWithSizes.Single(), target, primaries)
         {
-            Old = oldStateTask is null ? null : await oldStateTask,
+            OldCluster = oldStateTask is null ? null : await oldStateTask,
             LocalIndices = localIndicesTask is null ? [] : await localIndicesTask,
-            SavedIndices = (await snapshotsTask).SelectMany(CompleteIndices).ToHashSet(),
+            IndicesInAnySnapshot = (await snapshotsTask).SelectMany(CompleteIndices).ToHashSet(),
         };
     }
 
     private static IEnumerable<string> CompleteIndices(SnapshotContent snapshot) =>
         snapshot.IsRestorable ? snapshot.Indices.Except(snapshot.Failures.Select(failure => failure.Index)) : [];
 
-    private async Task<IReadOnlyList<SnapshotContent>> ListAsync()
+    private async Task<IReadOnlyList<SnapshotContent>> ListSnapshotsAsync()
     {
         try
         {

@@ -32,8 +32,8 @@ internal sealed record MoveRequest(
                 $"expected {UnfinishedMove.Delete} or {UnfinishedMove.Keep}, to choose what happens to the copied indices"));
         if (giveUp is not null && isLast) problems.Add(new("MoveLast", "true", "this option cannot be combined with --move-give-up"));
 
-        var included = Patterns("MoveIndices", indices ?? "*");
-        var excluded = Patterns("MoveExcept", except);
+        var included = ParsePatterns("MoveIndices", indices ?? "*");
+        var excluded = ParsePatterns("MoveExcept", except);
         if (snapshot is not null && !RestoreRequest.IsValidName(snapshot))
             problems.Add(new("MoveSnapshot", snapshot, "expected a snapshot's name, e.g. move-3"));
 
@@ -57,9 +57,9 @@ internal sealed record MoveRequest(
         if (problems.Count > 0) throw new InputException(problems);
         return new(from ?? "", included, excluded, snapshot, address, isLast) { GiveUp = giveUp };
 
-        string[] Patterns(string parameter, string? joined)
+        string[] ParsePatterns(string parameter, string? optionValue)
         {
-            var patterns = joined?.Split('+') ?? [];
+            var patterns = optionValue?.Split('+') ?? [];
             foreach (var invalid in patterns.Where(pattern => !RestoreRequest.IsValidName(pattern)))
                 problems.Add(new(parameter, invalid, "expected lower-case names of indices, e.g. books+shop-*"));
             return patterns;

@@ -47,16 +47,17 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (await HasBegunToReleaseAsync())
         {
             await Moved.MakeWritableAsync();
-            var released = await ReportCompletionAsync(
+            var completionOutcome = await ReportCompletionAsync(
                 "finished the interrupted last round; the moved indices now accept writes, "
                     + "except any that inherited a write block from the old cluster");
-            return released.Warn("any writes that the old cluster received after the interrupted round were not copied");
+            return completionOutcome.Warn("any writes that the old cluster received after the interrupted round were not copied");
         }
 
         await Moved.FinishInterruptedAsync();
         var (plan, findings) = await PlanAsync(isPreview: false);
         var failed = await Moved.RestoreAsync(plan, run.Progress);
-        await RequireNoneAsync(plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
+        await RequireNoObstaclesAsync(
+            plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
 
         var origins = await client.RestoredShardsAsync(plan.Pending, run.Cancellation);
         var diffs = await ReadDiffsAsync(plan);
@@ -136,8 +137,9 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         foreach (var setting in archived)
             Warn($"the setting {setting} was removed from the copied indices, because this cluster's nodes do not support it");
 
-        var single = copies.Where(index => index["index.number_of_replicas"] == "0").Select(index => index.Name).ToList();
-        if (single.Count > 0) Warn($"{RestoreSelection.Listed(single)} had no replica on the old cluster, so none was added here");
+        var withoutReplicas = copies.Where(index => index["index.number_of_replicas"] == "0").Select(index => index.Name).ToList();
+        if (withoutReplicas.Count > 0)
+            Warn($"{RestoreSelection.Listed(withoutReplicas)} had no replica on the old cluster, so none was added here");
         if (old is not null) return;
 
         await SurplusReplicas.RemoveAsync(client, plan.Target, copies, Warn, run.Cancellation);
@@ -156,10 +158,10 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         var pending = plan.Pending;
         var size = RestoreSite.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
-        var copied = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
+        var copiedText = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
         var outcome = pending.Count + resyncedIndices.Count + plan.DeletedAtSource.Count == 0
             ? StageOutcome.Unchanged(Name, $"the selected indices are already up to date with snapshot {plan.Snapshot.Snapshot}")
-            : StageOutcome.Changed(Name, $"the round took {ElapsedText}, and copied {copied}");
+            : StageOutcome.Changed(Name, $"the round took {ElapsedText}, and copied {copiedText}");
 
         var nextRoundCommand = request.Snapshot is null ? Advice.Rerun : Advice.Rerun.With("--move-snapshot", "NAME");
         var lastRoundCommand = Advice.Rerun.With("--move-snapshot", "NAME").With("--move-last");
@@ -174,11 +176,11 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         const string failureHeadline =
             "The move is not complete, so the copies on the new cluster still refuse writes. These indices failed verification:";
-        await RequireNoneAsync(plan, await Sync.SyncMappingsAsync(diffs), failureHeadline);
+        await RequireNoObstaclesAsync(plan, await Sync.SyncMappingsAsync(diffs), failureHeadline);
         await AwaitReplicasAsync(plan);
 
         var comparison = new FinalComparison(client, plan, origins, run.Cancellation);
-        await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), failureHeadline);
+        await RequireNoObstaclesAsync(plan, await comparison.DifferencesAsync(copies, old), failureHeadline);
         foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
         if (old is null)
             Warn($"the old cluster was not compared with the moved indices, because --move-old-cluster is not set; "
@@ -203,7 +205,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// Throws if the restore or its verification found problems. The indices that did arrive are recorded first, so that the next MoveIn
     /// run need not restore them again.
     /// </summary>
-    private async Task RequireNoneAsync(MovePlan plan, List<Obstacle> obstacles, string headline)
+    private async Task RequireNoObstaclesAsync(MovePlan plan, List<Obstacle> obstacles, string headline)
     {
         if (obstacles.Count == 0) return;
 
@@ -215,7 +217,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         var cluster = await run.ClusterAsync();
         var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
-        var address = await EmbeddedNetwork.PublishAsync(run.Settings, endpoint ?? client.Nodes[0], run.Cancellation);
+        var address = await EmbeddedNetwork.ReachableUrlAsync(run.Settings, endpoint ?? client.Nodes[0], run.Cancellation);
         run.Output.Say($"Address: {address.GetLeftPart(UriPartial.Authority)}");
 
         var aliases = await client.AliasesAsync(run.Cancellation);

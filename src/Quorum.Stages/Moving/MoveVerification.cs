@@ -18,19 +18,22 @@ internal static class MoveVerification
     /// Returns whether an index's restored size can be compared with its size in the snapshot. Either size may be unknown. Snapshots from
     /// before 7.13 report no sizes, and a shard no longer reports its restored size after it has moved to another node.
     /// </summary>
-    public static bool KnowsSizes(IndexDetail saved, IEnumerable<ShardOrigin> origins) =>
-        saved.ShardCount > 0 && origins.Count() >= saved.ShardCount;
+    public static bool KnowsSizes(IndexDetail inSnapshot, IEnumerable<ShardOrigin> origins) =>
+        inSnapshot.ShardCount > 0 && origins.Count() >= inSnapshot.ShardCount;
 
     /// <returns>Null when nothing differs.</returns>
-    public static Obstacle? CompareWithSnapshot(string index, IReadOnlyList<ShardOrigin> origins, string snapshot, IndexDetail saved)
+    public static Obstacle? CompareWithSnapshot(string index, IReadOnlyList<ShardOrigin> origins, string snapshot, IndexDetail inSnapshot)
     {
         if (origins.Any(origin => origin.Snapshot != snapshot))
-            return new(index, $"one of its shards was not restored from snapshot {snapshot}", Obstacle.Delete(index));
+            return new(index, $"one of its shards was not restored from snapshot {snapshot}", Obstacle.DeleteRemedy(index));
 
         var restored = new IndexDetail(origins.Count, origins.Sum(origin => origin.BytesTotal));
-        if (!KnowsSizes(saved, origins) || restored == saved) return null;
+        if (!KnowsSizes(inSnapshot, origins) || restored == inSnapshot) return null;
 
-        return new(index, $"its copy has {Describe(restored)} here, but {Describe(saved)} in the snapshot", Obstacle.Delete(index));
+        return new(
+            index,
+            $"its copy has {Describe(restored)} here, but {Describe(inSnapshot)} in the snapshot",
+            Obstacle.DeleteRemedy(index));
     }
 
     /// <param name="primaries">This cluster's primary shards.</param>
@@ -58,7 +61,9 @@ internal static class MoveVerification
                     "make the index green on the old cluster, then run again");
             if (original.LastWrite != copied.LastWrite)
                 return new(
-                    index, $"shard {copied.Shard} has had {Writes(copied)} here, but {Writes(original)} on the old cluster", NewSnapshot);
+                    index,
+                    $"shard {copied.Shard} has had {WriteCountText(copied)} here, but {WriteCountText(original)} on the old cluster",
+                    NewSnapshot);
             if (original.Documents != copied.Documents)
                 return new(index, $"shard {copied.Shard} has a different number of documents here than on the old cluster", NewSnapshot);
         }
@@ -68,5 +73,5 @@ internal static class MoveVerification
 
     private static string Describe(IndexDetail detail) => $"{detail.SizeInBytes} bytes in {Words.Count(detail.ShardCount, "shard")}";
 
-    private static string Writes(ShardStatistics shard) => Words.Count(shard.LastWrite + 1 ?? 0, "write");
+    private static string WriteCountText(ShardStatistics shard) => Words.Count(shard.LastWrite + 1 ?? 0, "write");
 }

@@ -22,7 +22,7 @@ internal sealed class MovedIndices(
     /// <summary>
     /// Index blocks are not restored, because they may only have been set to stop the old cluster's writers for the move.
     /// </summary>
-    private static readonly string[] NeverRestored = ["index.blocks.*", "index.verified_*"];
+    private static readonly string[] NeverRestoredSettings = ["index.blocks.*", "index.verified_*"];
 
     /// <summary>The archived settings that this run has removed.</summary>
     public SortedSet<string> RemovedArchivedSettings { get; } = new(StringComparer.Ordinal);
@@ -35,7 +35,7 @@ internal sealed class MovedIndices(
     {
         var marked = await ReadMarkedIndicesAsync();
         await RemoveArchivedAsync(marked);
-        var interrupted = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
+        var interrupted = marked.FindAll(each => each.Index.IsClosed || each.Mark.WriteCount is null);
         if (interrupted.Count == 0) return;
 
         // Wait for the interrupted run's restores, but do not fail if one of them did. This run checks every index again later.
@@ -52,9 +52,9 @@ internal sealed class MovedIndices(
         if (pending.Count == 0) return [];
 
         var copies = pending.FindAll(index => plan.MarkOf(index) is not null);
-        var recreated = copies.FindAll(plan.HasOtherShards);
-        await DeleteAsync(recreated);
-        foreach (var batch in ElasticsearchClient.InBatches(copies.Except(recreated))) await client.CloseIndexAsync(batch, cancellation);
+        var toRecreate = copies.FindAll(plan.ShardCountDiffers);
+        await DeleteAsync(toRecreate);
+        foreach (var batch in ElasticsearchClient.InBatches(copies.Except(toRecreate))) await client.CloseIndexAsync(batch, cancellation);
 
         var refused = new List<Obstacle>();
         foreach (var group in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartRestoreAsync(plan, [.. group]));
@@ -74,20 +74,20 @@ internal sealed class MovedIndices(
     public async Task RecordRestoredAsync(SnapshotContent? snapshot)
     {
         var marked = await ReadMarkedIndicesAsync();
-        var primaries = await client.PrimaryFactsAsync(marked.Select(each => each.Index), cancellation);
+        var primaries = await client.PrimaryStatisticsAsync(marked.Select(each => each.Index), cancellation);
         foreach (var (index, mark) in marked.Where(each => each.Index.IsOn(MoveMark.BlockSetting)))
         {
             var detail = mark.SnapshotStartMillis == snapshot?.StartTimeInMillis
                 ? snapshot.IndexDetails.GetValueOrDefault(index.Name)
                 : null;
-            var recorded = mark with
+            var updatedMark = mark with
             {
-                Writes = mark.Writes ?? MoveMark.WriteCountOf(primaries[index.Name]),
+                WriteCount = mark.WriteCount ?? MoveMark.WriteCountOf(primaries[index.Name]),
                 Bytes = mark.Bytes ?? detail?.SizeInBytes,
             };
-            if (recorded.Writes is null || recorded == mark) continue;
+            if (updatedMark.WriteCount is null || updatedMark == mark) continue;
 
-            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{recorded}" }, cancellation);
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{updatedMark}" }, cancellation);
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed class MovedIndices(
     {
         foreach (var batch in (await ReadMarkedIndicesAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
         {
-            var settings = MoveMark.ReleaseSettings;
+            var settings = MoveMark.CompletionSettings;
             if (batch.Key) settings.Remove(MoveMark.BlockSetting);
             await client.ChangeSettingsOfAsync(batch, settings, cancellation);
         }
@@ -130,11 +130,11 @@ internal sealed class MovedIndices(
     /// </summary>
     private async Task<List<Obstacle>> StartRestoreAsync(MovePlan plan, string[] names)
     {
-        var restoresPolicies = request.IsLast && plan.Old is null;
+        var restoresPolicies = request.IsLast && plan.OldCluster is null;
         var restoreRequest = new RestoreOrder(names)
         {
-            IncludesAliases = request.IsLast && plan.TakesSnapshotsAliases,
-            IgnoredSettings = restoresPolicies ? NeverRestored : [.. NeverRestored, DefinitionDiff.PolicySetting],
+            IncludesAliases = request.IsLast && plan.RestoresAliases,
+            IgnoredSettings = restoresPolicies ? NeverRestoredSettings : [.. NeverRestoredSettings, DefinitionDiff.PolicySetting],
         };
         var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, restoreRequest.IncludesAliases)
         {
@@ -191,7 +191,7 @@ internal sealed class MovedIndices(
     {
         foreach (var (index, mark) in await ReadMarkedIndicesAsync())
         {
-            var isHalfRestored = failed.Contains(index.Name) && mark.Writes is null && index.IsOn(MoveMark.BlockSetting);
+            var isHalfRestored = failed.Contains(index.Name) && mark.WriteCount is null && index.IsOn(MoveMark.BlockSetting);
             if (isHalfRestored) await client.DeleteIndexAsync(index.Name, cancellation);
         }
     }

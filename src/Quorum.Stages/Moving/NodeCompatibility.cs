@@ -29,13 +29,13 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         "IOException while reading", "config/",
     ];
 
-    private readonly Dictionary<string, string?> _refusals = [];
+    private readonly Dictionary<string, string?> _errorCache = [];
 
     /// <summary>Checks that this cluster's image has the plugins and files, such as synonym lists, that the index needs.</summary>
     /// <returns>A problem that describes what is missing, or null if nothing is.</returns>
     public async Task<Obstacle?> CheckImageAsync(IndexDescription index)
     {
-        var error = await RefusalOfAsync(TemplateOf(index));
+        var error = await TemplateErrorAsync(TemplateOf(index));
         var isMissing = error is not null
             && MissingFeaturePhrases.Any(phrase => FileSystemName.MatchesSimpleExpression($"*{phrase}*", error));
         return isMissing ? new(index.Name, $"this cluster's nodes lack something that it needs: {error}", Obstacle.AddToImage) : null;
@@ -51,15 +51,17 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
             select new Filter(index, alias.Key, alias.Value!["filter"]!);
 
         var obstacles = new List<Obstacle>();
-        foreach (var ofIndex in filters.DistinctBy(filter => (filter.Alias, filter.Query.ToJsonString())).GroupBy(filter => filter.Index))
+        foreach (var indexFilters in filters
+            .DistinctBy(filter => (filter.Alias, filter.Query.ToJsonString()))
+            .GroupBy(filter => filter.Index))
         {
             // Simulate the index with and without its alias filters. The filters are at fault only if removing them fixes the error.
-            if (await RefusalOfAsync(TemplateOf(ofIndex.Key, [.. ofIndex])) is null) continue;
-            if (await RefusalOfAsync(TemplateOf(ofIndex.Key)) is not null) continue;
+            if (await TemplateErrorAsync(TemplateOf(indexFilters.Key, [.. indexFilters])) is null) continue;
+            if (await TemplateErrorAsync(TemplateOf(indexFilters.Key)) is not null) continue;
 
-            foreach (var filter in ofIndex)
+            foreach (var filter in indexFilters)
             {
-                if (await RefusalOfAsync(TemplateOf(ofIndex.Key, filter)) is { } error)
+                if (await TemplateErrorAsync(TemplateOf(indexFilters.Key, filter)) is { } error)
                     obstacles.Add(new(
                         filter.Alias, $"this cluster rejects the alias's filter: {error}", "change the filter on the old cluster"));
             }
@@ -81,17 +83,17 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         {
             // The space after "]" in the pattern matters. For a setting that it does not know, Elasticsearch adds a hint: "unknown setting
             // [x] please check ...". For a setting that is only forbidden on new indices, it adds nothing.
-            var error = await RefusalOfAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
+            var error = await TemplateErrorAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
             if (MoveRequest.Matches($"*unknown setting [*{name}] *", error ?? "")) unknown.Add(name);
         }
 
         return unknown;
     }
 
-    private async Task<string?> RefusalOfAsync(JsonObject template)
+    private async Task<string?> TemplateErrorAsync(JsonObject template)
     {
         var cacheKey = template.ToJsonString();
-        if (_refusals.TryGetValue(cacheKey, out var known)) return known;
+        if (_errorCache.TryGetValue(cacheKey, out var cachedError)) return cachedError;
 
         var body = new JsonObject
         {
@@ -102,11 +104,11 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         try
         {
             await client.SimulateAsync("/_index_template", body, cancellation);
-            return _refusals[cacheKey] = null;
+            return _errorCache[cacheKey] = null;
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.InternalServerError)
         {
-            return _refusals[cacheKey] = e.Cause ?? e.Reason;
+            return _errorCache[cacheKey] = e.Cause ?? e.Reason;
         }
     }
 

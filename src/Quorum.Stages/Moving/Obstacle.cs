@@ -12,13 +12,13 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
         $"if the index needs a plugin or a word list, add that to the image and run {Advice.Deploy}; "
             + $"otherwise change the index on the old cluster";
 
-    public static Remedy AddNodes =>
+    public static Remedy AddNodesRemedy =>
         $"add matching nodes and run {Advice.Deploy}, "
             + $"or change the index's allocation settings on the old cluster and take a new snapshot";
 
-    public static Remedy AddCapacity => $"add nodes or larger volumes and run {Advice.Deploy}";
+    public static Remedy AddCapacityRemedy => $"add nodes or larger volumes and run {Advice.Deploy}";
 
-    public static Remedy Delete(string index, string pathPrefix = "") =>
+    public static Remedy DeleteRemedy(string index, string pathPrefix = "") =>
         $"if you do not need the data that this cluster has under that name, delete it before you run MoveIn again: "
             + $"{Superuser.Curl("DELETE", $"{pathPrefix}/{Uri.EscapeDataString(index)}")}";
 
@@ -31,8 +31,8 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
 
         Remedy RemedyFor()
         {
-            if (ErrorContains("filters [", "tier")) return AddNodes;
-            if (ErrorContains("watermark")) return AddCapacity;
+            if (ErrorContains("filters [", "tier")) return AddNodesRemedy;
+            if (ErrorContains("watermark")) return AddCapacityRemedy;
             if (ErrorContains("analyz", "filter", "tokenizer", "_path", "mapp", "handler for type", "codec")) return AddToImage;
             if (ErrorContains("upgraded", "compatib", "archive")) return Reindex;
             return $"fix the reported cause; for more details, run {Advice.Logs}";

@@ -40,7 +40,7 @@ internal sealed class OldCluster(Uri address, Func<string, string?> readVariable
 
         var indices = await client.DescribeIndicesAsync(names: null, cancellation);
         var selected = indices.Values.Where(index => request.Selects(index.Name)).Select(index => index.Settings);
-        return new OldState(indices, await client.PrimaryFactsAsync(selected, cancellation));
+        return new OldState(indices, await client.PrimaryStatisticsAsync(selected, cancellation));
     });
 
     /// <exception cref="StageException">The old cluster rejected the request or did not respond.</exception>

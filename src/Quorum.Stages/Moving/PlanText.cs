@@ -24,7 +24,7 @@ internal static class PlanText
         }
 
         var all = AllNames(plan);
-        var deleted = snapshot.Indices.Where(index => plan.Request.Selects(index) && plan.Old?.LacksIndex(index) == true);
+        var deleted = snapshot.Indices.Where(index => plan.Request.Selects(index) && plan.OldCluster?.LacksIndex(index) == true);
         (string Verb, IEnumerable<string> Names, string Why)[] groups =
         [
             ("keep", plan.Indices.Except(pending), "no new documents"),
@@ -40,14 +40,14 @@ internal static class PlanText
         }
 
         yield return "  Templates, pipelines, policies, scripts, synonym sets, users and roles are not moved: declare them in cluster/.";
-        if (plan.Old is not null) yield break;
+        if (plan.OldCluster is not null) yield break;
 
         yield return "  Without --move-old-cluster, these limits apply:";
         yield return "  - A missing plugin, word list, tier or node attribute is found only during the restore.";
         yield return "  - Index write blocks are not copied, and cluster settings are not compared.";
         yield return "  - You get no warning about boosts in mappings, which Elasticsearch 8.0 and later ignore.";
         yield return "  - The last round restores even unchanged indices again, which lengthens the pause in writes.";
-        if (!plan.TakesSnapshotsAliases)
+        if (!plan.RestoresAliases)
             yield return $"  - No aliases are restored, as they may conflict with this cluster's aliases: {Listed(plan.AliasesInUse)}.";
     }
 
@@ -68,12 +68,12 @@ internal static class PlanText
             yield return $"this cluster's nodes do not know the setting {setting}, so it is removed from {Listed(indices)}";
         }
 
-        foreach (var limitation in Differences(plan)) yield return limitation;
+        foreach (var limitation in BehaviourWarnings(plan)) yield return limitation;
         foreach (var limitation in new AliasPlan(plan, old).Limitations) yield return limitation;
     }
 
     /// <summary>Returns warnings for the indices that will behave differently on this cluster or will stay read-only.</summary>
-    private static IEnumerable<string> Differences(MovePlan plan)
+    private static IEnumerable<string> BehaviourWarnings(MovePlan plan)
     {
         var originals = plan.Originals;
         foreach (var names in originals.GroupBy(index => SurplusReplicas.ReducedCount(plan.Target, index.Settings), index => index.Name))
@@ -110,7 +110,7 @@ internal static class PlanText
     /// <summary>Returns the old cluster's indices and data streams, without those of Elasticsearch's own features.</summary>
     private static List<string> AllNames(MovePlan plan)
     {
-        var indices = plan.Old?.Primaries.Select(index => index.Key) ?? plan.Snapshot.Indices;
+        var indices = plan.OldCluster?.Primaries.Select(index => index.Key) ?? plan.Snapshot.Indices;
         var userIndices = indices.Except(plan.Snapshot.FeatureStates.SelectMany(feature => feature.Indices));
         return [.. userIndices.Select(index => StreamOf(index) ?? index).Distinct().Order(StringComparer.Ordinal)];
     }

@@ -17,13 +17,13 @@ internal sealed class RoundObstacles(MovePlan plan)
 
     public List<Obstacle> Find()
     {
-        var replaced = plan.Indices.Concat(plan.DeletedAtSource).Where(Target.Names.Contains);
+        var toOverwrite = plan.Indices.Concat(plan.DeletedAtSource).Where(Target.Names.Contains);
         var originals = plan.Originals.IntersectBy(plan.Indices, index => index.Name);
         List<Obstacle> obstacles =
         [
             .. plan.Indices.Intersect(plan.Snapshot.Failures.Select(failure => failure.Index)).Select(MissingShardsObstacle),
             .. plan.Streams.Select(DataStreamObstacle),
-            .. replaced.Select(FindOverwriteObstacle).OfType<Obstacle>(),
+            .. toOverwrite.Select(FindOverwriteObstacle).OfType<Obstacle>(),
             .. originals.SelectMany(index => IncompatibilitiesOf(index.Settings)),
             .. FindMissingFromSnapshot(),
             .. FindExistingVariants(),
@@ -57,7 +57,7 @@ internal sealed class RoundObstacles(MovePlan plan)
                 "an alias or a data stream has that name on this cluster",
                 "if you do not need the alias or data stream, remove it; removing a data stream deletes its data");
 
-        var delete = Obstacle.Delete(index);
+        var delete = Obstacle.DeleteRemedy(index);
         if (plan.MarkOf(index) is not { } mark)
             return new(index, "it already exists on this cluster, and MoveIn overwrites only indices that the current move copied", delete);
 
@@ -68,7 +68,7 @@ internal sealed class RoundObstacles(MovePlan plan)
             return new(
                 index,
                 "its write block was removed on this cluster, so clients could write data that the next round would discard",
-                mark.Writes is null ? delete : WriteBlockRemedy(index));
+                mark.WriteCount is null ? delete : WriteBlockRemedy(index));
         if (mark.MayHaveUnseenWrites(localIndex, writes))
             return new(
                 index,
@@ -88,7 +88,7 @@ internal sealed class RoundObstacles(MovePlan plan)
             from index in plan.Indices.Except(Target.Names)
             from variant in localVariants[IndexNameVariants.OriginalName(index)]
             where plan.MarkOf(variant) is null
-            select new Obstacle(index, $"it already exists on this cluster as {variant}", Obstacle.Delete(variant));
+            select new Obstacle(index, $"it already exists on this cluster as {variant}", Obstacle.DeleteRemedy(variant));
     }
 
     private static Remedy WriteBlockRemedy(string index) =>
@@ -96,21 +96,21 @@ internal sealed class RoundObstacles(MovePlan plan)
 
     private IEnumerable<Obstacle> IncompatibilitiesOf(IndexSettings old)
     {
-        var isKnown = int.TryParse(old["index.version.created"], CultureInfo.InvariantCulture, out var id);
+        var hasVersion = int.TryParse(old["index.version.created"], CultureInfo.InvariantCulture, out var id);
         var major = id / VersionIdsPerMajor;
-        if (isKnown && major < Target.Oldest.Major - 1)
+        if (hasVersion && major < Target.Oldest.Major - 1)
             yield return new(
                 old.Name, $"it was created by Elasticsearch {major}, which is too old for {Target.Oldest} to restore", Obstacle.Reindex);
         if (old.IsMounted)
             yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.Reindex);
 
         foreach (var filter in Target.UnsatisfiableFilters(old).Except([IlmSettings.ShrinkNodeFilter]))
-            yield return new(old.Name, $"no node matches {filter}: {old[filter]}", Obstacle.AddNodes);
+            yield return new(old.Name, $"no node matches {filter}: {old[filter]}", Obstacle.AddNodesRemedy);
 
         // Leave out the index sizes, so that this checks only for a missing data tier and not for disk space.
         var target = Target with { Indices = new Dictionary<string, IndexSettings> { [old.Name] = old } };
         foreach (var shortage in target.Lacks(plan.Snapshot with { IndexDetails = [] }, [new(old.Name, old.Name)]))
-            yield return new(old.Name, shortage, Obstacle.AddNodes);
+            yield return new(old.Name, shortage, Obstacle.AddNodesRemedy);
     }
 
     /// <summary>
@@ -119,7 +119,7 @@ internal sealed class RoundObstacles(MovePlan plan)
     /// </summary>
     private IEnumerable<Obstacle> FindMissingFromSnapshot()
     {
-        var absent = plan.Old is null ? plan.Copies.Except(plan.Indices).ToList() : [];
+        var absent = plan.OldCluster is null ? plan.Copies.Except(plan.Indices).ToList() : [];
         Remedy remedy =
             $"take a snapshot that includes it; or, if it was deleted on the old cluster, run {UnfinishedMove.DeleteAdvice(absent)}";
         return absent.Select(index => new Obstacle(index, "an earlier round copied it, but this snapshot lacks it", remedy));
@@ -129,11 +129,11 @@ internal sealed class RoundObstacles(MovePlan plan)
     private IEnumerable<Obstacle> DiskShortages(List<string> indices)
     {
         var growth = plan.Snapshot with { IndexDetails = indices.ToDictionary(index => index, GrowthOf) };
-        var target = plan.Old is null
+        var target = plan.OldCluster is null
             ? Target
             : Target with { Indices = plan.Originals.ToDictionary(old => old.Name, old => old.Settings) };
         var shortages = target.Lacks(growth, [.. indices.Select(index => new RestoredIndex(index, index))]);
-        return shortages.SelectMany(_ => indices, (shortage, index) => new Obstacle(index, shortage, Obstacle.AddCapacity));
+        return shortages.SelectMany(_ => indices, (shortage, index) => new Obstacle(index, shortage, Obstacle.AddCapacityRemedy));
 
         IndexDetail GrowthOf(string index)
         {

@@ -20,7 +20,7 @@ internal sealed partial class Headline(RunReport report)
             stage.Stage != "LocalUp" || stage.Result == StageResult.Failed || report.Stages.Count == 1),
     ];
 
-    public string Text => $"{Cluster}: {(report.Succeeded ? Success() : FailureText())}";
+    public string Text => $"{Cluster}: {(report.Succeeded ? SuccessText() : FailureText())}";
 
     private string Cluster => NamesDeployedCommit ? $"{report.ClusterName} at {_subject.DeployedCommit}" : report.ClusterName;
 
@@ -35,23 +35,23 @@ internal sealed partial class Headline(RunReport report)
 
     private static bool IsCheck(StageOutcome stage) => stage.Stage is "Smoke" or "SmokeTestCluster" or "Verify";
 
-    private string Success()
+    private string SuccessText()
     {
         var actionStages = _stages.FindAll(stage => !IsCheck(stage));
-        if (actionStages.Count == 0) return $"{Name(_stages)} passed{FindingsOrWarnings(", but ", ", with ")}";
+        if (actionStages.Count == 0) return $"{CommandLabel(_stages)} passed{FindingsOrWarnings(", but ", ", with ")}";
 
-        return $"{Name(actionStages)} {Result(actionStages)}{FindingsOrWarnings("; ", "; ")}";
+        return $"{CommandLabel(actionStages)} {ResultText(actionStages)}{FindingsOrWarnings("; ", "; ")}";
     }
 
-    private string Result(List<StageOutcome> actionStages)
+    private string ResultText(List<StageOutcome> actionStages)
     {
         if (actionStages.Exists(stage => stage.Result == StageResult.Planned)) return "would make changes (a dry run)";
 
         var lastChange = actionStages.FindLast(stage => stage.Result == StageResult.Changed);
-        if (lastChange is not null) return $"is done{Detail(lastChange)}";
+        if (lastChange is not null) return $"is done{ShortSummaryOf(lastChange)}";
 
         // Add a reason to "had nothing to do" only if a single stage ran. Several stages would each have their own reason.
-        var reason = actionStages is [var only] ? Detail(only) : "";
+        var reason = actionStages is [var only] ? ShortSummaryOf(only) : "";
         return _subject.IsDryRun ? $"would have nothing to do (a dry run){reason}" : $"had nothing to do{reason}";
     }
 
@@ -60,10 +60,10 @@ internal sealed partial class Headline(RunReport report)
         var failed = _stages.Find(stage => stage.Result == StageResult.Failed);
         if (failed is null) return "the run failed";
 
-        var command = Name([failed]);
+        var command = CommandLabel([failed]);
         if (_subject.IsDryRun) command = $"a dry run of {command}";
 
-        if (_subject.Refusal is { } refusal) return $"{command} {refusal}";
+        if (_subject.StopPhrase is { } refusal) return $"{command} {refusal}";
         if (_subject.Stop == StopReason.Interrupted) return $"{command} was interrupted";
         if (IsCheck(failed) && report.Smoke is { } smoke && smoke.Count(Verdict.Fail) > 0)
             return FailedChecksText(smoke, failed, command);
@@ -78,26 +78,26 @@ internal sealed partial class Headline(RunReport report)
         };
     }
 
-    private string FailedChecksText(SmokeResult smoke, StageOutcome test, string command)
+    private string FailedChecksText(SmokeResult smoke, StageOutcome smokeStage, string command)
     {
         var names = smoke.Checks.Where(check => check.Verdict == Verdict.Fail).Select(check => check.Name).ToList();
         var checks = $"{Words.Count(names.Count, "check")} ({Words.List(names, MaxChecksNamed)})";
         var findingsClause = _subject.Findings.Count == 0 ? "" : $", and found {FindingsText}";
 
-        var earlierStages = _stages.TakeWhile(stage => stage != test).ToList();
+        var earlierStages = _stages.TakeWhile(stage => stage != smokeStage).ToList();
         return earlierStages.Count == 0 || _subject.IsDryRun
             ? $"{command} failed {checks}{findingsClause}"
-            : $"{Name(earlierStages)} is done, but the smoke test failed {checks}{findingsClause}";
+            : $"{CommandLabel(earlierStages)} is done, but the smoke test failed {checks}{findingsClause}";
     }
 
     /// <summary>Returns the name of the command that these stages belong to, with the commit that it was run from.</summary>
-    private string Name(IEnumerable<StageOutcome> stages)
+    private string CommandLabel(IEnumerable<StageOutcome> stages)
     {
         var commands = stages.Select(stage => _subject.CommandNameOf(stage.Stage)).Distinct().ToList();
         var name = commands.Count == 0 ? "the run" : string.Join(" + ", commands);
         if (_subject.Commit is null || NamesDeployedCommit) return name;
 
-        return commands.LastOrDefault() == _subject.Deployment ? $"{name} of {_subject.Commit}" : $"{name} (run at {_subject.Commit})";
+        return commands.LastOrDefault() == _subject.DeployTarget ? $"{name} of {_subject.Commit}" : $"{name} (run at {_subject.Commit})";
     }
 
     /// <summary>Returns the findings or the warning count of a successful run, because someone may have to act on them.</summary>
@@ -110,7 +110,7 @@ internal sealed partial class Headline(RunReport report)
     }
 
     /// <summary>Returns as many complete clauses of the stage's summary as fit in a headline.</summary>
-    private static string Detail(StageOutcome stage)
+    private static string ShortSummaryOf(StageOutcome stage)
     {
         var line = stage.Summary.Split('\n')[0];
         var lastClauseEnd = ClauseEnd().Matches(line).LastOrDefault(end => end.Index is > 0 and <= MaxDetailLength);

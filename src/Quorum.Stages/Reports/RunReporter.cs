@@ -19,16 +19,16 @@ namespace Quorum.Reports;
 internal sealed class RunReporter(QuorumSettings settings, RunResults results, RunSubject subject)
 {
     /// <summary>Returns the checkout's short commit hash for display, or null without git.</summary>
-    /// <param name="deploys">True for a deployment, in which case the text also mentions uncommitted changes. Other commands omit them,
-    /// because commands such as PinAmi create uncommitted changes themselves.</param>
-    public static string? CommitOf(string root, bool deploys = false)
+    /// <param name="isDeployment">True for a deployment, in which case the text also mentions uncommitted changes.
+    /// Other commands omit them, because commands such as PinAmi create uncommitted changes themselves.</param>
+    public static string? CommitOf(string root, bool isDeployment = false)
     {
         var checkout = new Checkout(root);
         var head = checkout.Head();
         if (head is null) return null;
 
         // Ignore uncommitted changes in a CI job, because the workflow adds its own folders to the checkout.
-        var hasEdits = deploys && Invocation.Current is not { IsJob: true } && checkout.IsDirty();
+        var hasEdits = isDeployment && Invocation.Current is not { IsGitHubJob: true } && checkout.IsDirty();
         return Checkout.ShortId(head) + (hasEdits ? " with uncommitted changes" : "");
     }
 
@@ -54,7 +54,7 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
             Failure = failure,
             Subject = subject with
             {
-                Commit = CommitOf(settings.Root, deploys: subject.Deployment is not null),
+                Commit = CommitOf(settings.Root, isDeployment: subject.DeployTarget is not null),
                 DeployedCommit = results.Of<DeployedStatus>()?.Commit is { } deployed ? Checkout.ShortId(deployed) : null,
                 Findings = [.. Findings()],
                 Facts =
@@ -71,6 +71,6 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
     {
         if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return Words.Count(changes, "manual change");
         if (results.Of<CapacityReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little free disk space";
-        if (results.Of<ExpiryList>() is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
+        if (results.Of<ExpiryList>() is { Due.Count: > 0 and var dueCount }) yield return $"{Words.Count(dueCount, "thing")} to renew";
     }
 }

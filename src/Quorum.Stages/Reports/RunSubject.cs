@@ -7,7 +7,7 @@ internal sealed record RunSubject
         ["BuildImage", "PushToEcr", "ProvisionInfra", "RollService", "SmokeTestCluster"];
 
     /// <summary>The build target that ran the deployment stages, or null if the run deploys nothing.</summary>
-    public string? Deployment { get; init; }
+    public string? DeployTarget { get; init; }
 
     public bool IsDryRun { get; init; }
 
@@ -29,7 +29,7 @@ internal sealed record RunSubject
     public IReadOnlyList<KeyValuePair<string, string>> Facts { get; init; } = [];
 
     /// <summary>The phrase to print instead of "failed", such as "was blocked by another run". Null for an ordinary failure.</summary>
-    public string? Refusal => Stop switch
+    public string? StopPhrase => Stop switch
     {
         StopReason.BeforeAnyChange => "stopped before it changed the cluster",
         StopReason.OutOfTime => "ran out of time, and is not finished",
@@ -37,7 +37,7 @@ internal sealed record RunSubject
         _ => null,
     };
 
-    public bool IsDeploymentStage(string stage) => Deployment is not null && DeploymentStages.Contains(stage);
+    public bool IsDeploymentStage(string stage) => DeployTarget is not null && DeploymentStages.Contains(stage);
 
     /// <summary>Returns whether the stage is a deployment stage that runs before the smoke test.</summary>
     public bool IsBeforeSmokeTest(string stage) => IsDeploymentStage(stage) && stage != DeploymentStages[^1];
@@ -46,5 +46,5 @@ internal sealed record RunSubject
     /// Returns the name to show for a stage. A stage of a deployment is shown as the command that the user ran, for example Deploy instead
     /// of PushToEcr. Any other stage keeps its own name.
     /// </summary>
-    public string CommandNameOf(string stage) => IsDeploymentStage(stage) ? Deployment! : stage;
+    public string CommandNameOf(string stage) => IsDeploymentStage(stage) ? DeployTarget! : stage;
 }

@@ -19,9 +19,9 @@ public static class RunSummary
     {
         redaction ??= Redaction.Shared;
         var columns = $"{stage.Stage,-StageWidth} {stage.Result,-ResultWidth} {Durations.Text(stage.Duration),TimeWidth}  ";
-        var summary = stage.Result == StageResult.Failed ? "" : LiveProgress.Flat(redaction.Apply(stage.Summary));
+        var summary = stage.Result == StageResult.Failed ? "" : LiveProgress.SingleLine(redaction.Apply(stage.Summary));
         console.SayWithColour((columns + summary).TrimEnd(), $"{stage.Result}", Colour(stage.Result), indent: columns.Length);
-        foreach (var (name, text) in stage.Facts.Where(fact => fact.Key is StageOutcome.Warning or CapacityReport.Fact))
+        foreach (var (name, text) in stage.Facts.Where(fact => fact.Key is StageOutcome.Warning or CapacityReport.FactLabel))
             console.Say($"  {name}: {redaction.Apply(text).ReplaceLineEndings($"{Environment.NewLine}    ")}");
     }
 
@@ -37,8 +37,10 @@ public static class RunSummary
         WriteRuntime(console, stages, redaction);
         foreach (var failed in stages.Where(stage => stage.Result == StageResult.Failed))
         {
-            var what = subject.Refusal is { } refusal ? $"{subject.CommandNameOf(failed.Stage)} {refusal}" : $"{failed.Stage} failed";
-            console.Say($"{what}: {redaction.Apply(failed.Summary)}");
+            var failureHeadline = subject.StopPhrase is { } refusal
+                ? $"{subject.CommandNameOf(failed.Stage)} {refusal}"
+                : $"{failed.Stage} failed";
+            console.Say($"{failureHeadline}: {redaction.Apply(failed.Summary)}");
         }
         foreach (var next in stages.SelectMany(stage => stage.Next).Distinct())
             console.Say($"  → {redaction.Apply(next)}");

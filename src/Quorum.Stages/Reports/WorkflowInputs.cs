@@ -38,10 +38,10 @@ internal sealed partial class WorkflowInputs(Func<string, string?> readVariable,
             .SelectMany(stage => stage.Remedy.Steps)
             .SelectMany(step => MessageParts.Of(step.Text))
             .Where(CanRunInWorkflow)
-            .Select(part => Start(part, environment, report.Succeeded))
+            .Select(part => WorkflowRunCommand(part, environment, report.Succeeded))
             .ToList();
         if (report.Subject.Stop == StopReason.OutOfTime)
-            commands = [Start(new(""), environment, hasSucceeded: false).With(OnlyInputArguments(environment))];
+            commands = [WorkflowRunCommand(new(""), environment, hasSucceeded: false).With(OnlyInputArguments(environment))];
 
         if (commands is []) return "";
 
@@ -69,7 +69,7 @@ internal sealed partial class WorkflowInputs(Func<string, string?> readVariable,
     private static bool IsRefresh(MessagePart advice) =>
         advice.Command is { Words: [Invocation.Script, nameof(Advice.RefreshInstances), ..] };
 
-    private ShellCommand Start(MessagePart advice, string environment, bool hasSucceeded)
+    private ShellCommand WorkflowRunCommand(MessagePart advice, string environment, bool hasSucceeded)
     {
         // Copy the failed run's overrides, such as --allow, into the suggested "gh workflow run" command. The retry needs them too.
         var rerunCommand = hasSucceeded ? "" : $"{Advice.Rerun}";

@@ -20,7 +20,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
     public RestoreRequest? RemainingRequest { get; private init; }
 
     /// <summary>One line for each repaired index that describes its contents.</summary>
-    public List<string> Results { get; } = [];
+    public List<string> ResultLines { get; } = [];
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
@@ -70,11 +70,11 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
 
     public async Task RunAsync()
     {
-        foreach (var repair in plan.Replaced) await FinishAsync(repair.Index, resumes: true);
+        foreach (var repair in plan.RepairsToFinish) await FinishAsync(repair.Index, isResuming: true);
         foreach (var repair in plan.Abandoned) await AbandonAsync(repair.Index);
         foreach (var index in plan.Damaged) await RepairAsync(index);
 
-        string[] names = [.. plan.Replaced.Select(repair => repair.Index), .. plan.Damaged.Select(index => index.Name)];
+        string[] names = [.. plan.RepairsToFinish.Select(repair => repair.Index), .. plan.Damaged.Select(index => index.Name)];
         var repaired = names.Except(_skipped.Select(skipped => skipped.Name)).ToList();
         var whyYellow = repaired.Count == 0 ? null : await session.Watch.ReplicasAsync(repaired, Cancellation);
         if (whyYellow is not null) session.Warn(whyYellow);
@@ -96,7 +96,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
     {
         // Start the repair only if it can finish before the CI job times out or the credentials expire. An interrupted repair must start
         // over, so it would have blocked writes for nothing.
-        RunDeadline.Current?.RequireTime(context.Clock.Now, index.Time?.Total ?? TimeSpan.Zero, $"the repair of {index}");
+        RunDeadline.Current?.RequireTime(context.Clock.Now, index.EstimatedTime?.Total ?? TimeSpan.Zero, $"the repair of {index}");
 
         var repair = RepairOf(index.Name);
         try
@@ -112,15 +112,16 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
 
             _skipped.Add(failure is LossyCopyException
                 ? await new RepairAlternatives(context).ForLossyCopyAsync(index, failure.Message, Cancellation)
-                : Skip(index.Name, failure));
+                : ToSkippedIndex(index.Name, failure));
             await AbandonAsync(index.Name);
             return;
         }
 
-        await FinishAsync(index.Name, resumes: false);
-        var taken = Durations.Day(index.Snapshot.Started);
+        await FinishAsync(index.Name, isResuming: false);
+        var snapshotDate = Durations.Day(index.Snapshot.Started);
         session.Warn(
-            $"anything written to {index} after {taken} is lost, because the missing shards were restored from a snapshot of that time");
+            $"anything written to {index} after {snapshotDate} is lost, "
+                + $"because the missing shards were restored from a snapshot of that time");
     }
 
     /// <summary>
@@ -130,7 +131,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
     private static bool IsRefusal(Exception failure) =>
         failure is ElasticsearchException { Status: not null, Type: not ElasticsearchException.TypePartial };
 
-    private static SkippedIndex Skip(string index, Exception failure)
+    private static SkippedIndex ToSkippedIndex(string index, Exception failure)
     {
         Remedy tryAgain = $"fix the cause, then run {Advice.Rerun}";
         var remedy = (failure as StageException)?.Remedy ?? tryAgain;
@@ -161,19 +162,19 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
     /// Finishes the repair of one index. After a failure, the repair stays recorded as unfinished and its temporary index is kept. The
     /// repairs of other indices continue.
     /// </summary>
-    private async Task FinishAsync(string index, bool resumes)
+    private async Task FinishAsync(string index, bool isResuming)
     {
         var repair = RepairOf(index);
         try
         {
-            if (resumes) await repair.ResumeAsync(Cancellation);
+            if (isResuming) await repair.ResumeAsync(Cancellation);
             var result = await repair.FinishAsync(Cancellation);
             session.Run.Output.Say(result);
-            Results.Add(result);
+            ResultLines.Add(result);
         }
         catch (Exception failure) when (failure is StageException || IsRefusal(failure))
         {
-            _skipped.Add(Skip(index, failure));
+            _skipped.Add(ToSkippedIndex(index, failure));
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed record RestoreDataCommand(
     bool RestoreReplace = false)
     : Command
 {
-    public override bool SharesFacts => false;
+    public override bool UsesFactCache => false;
 
     public override Effect Effect => Effect.ChangesCluster;
 
@@ -46,7 +46,7 @@ internal sealed record RestoreDataCommand(
     /// The command line that resumes this restore. It is built from the RestoreRequest, so that it is also correct for a restore that was
     /// started from C# code.
     /// </summary>
-    public override Advice Finish => CommandOptions.Of(new RestoreDataCommand(
+    public override Advice ResumeCommand => CommandOptions.Of(new RestoreDataCommand(
         Request.Snapshot,
         JoinNames(Request.Indices),
         JoinNames(Request.Features),
@@ -75,13 +75,13 @@ internal sealed record RestoreDataCommand(
     /// Returns true if the user must run the failed restore again to finish it. That is only the case if the restore had begun to replace
     /// the cluster state, or if ILM still waits for it. Unfinished repairs of lost shards are tracked separately.
     /// </summary>
-    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        await HasBegunToReplaceStateAsync(run) || await new LifecycleHold(await AdminAsync(run), run.Cancellation).IsActiveAsync();
+    public override async Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) =>
+        await HasBegunToReplaceStateAsync(run) || await new LifecycleHold(await AdminClientAsync(run), run.Cancellation).IsActiveAsync();
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var declarations = ReplacesState && MissingFiles(run) is null ? new ClusterDeclarations(run.Context) : null;
+        var declarations = ReplacesState && MissingFilesProblem(run) is null ? new ClusterDeclarations(run.Context) : null;
 
         try
         {
@@ -90,7 +90,8 @@ internal sealed record RestoreDataCommand(
         catch (StageException failure) when (RestoredLifecycles.MayResumeIlmAfter(run, failure))
         {
             // An unfinished restore of the state keeps its hold, because the policies of cluster/ are not in place yet.
-            if (!await HasBegunToReplaceStateAsync(run)) await new RestoredLifecycles(run, await AdminAsync(run)).TryResumePoliciesAsync();
+            if (!await HasBegunToReplaceStateAsync(run))
+                await new RestoredLifecycles(run, await AdminClientAsync(run)).TryResumePoliciesAsync();
             throw;
         }
 
@@ -138,12 +139,14 @@ internal sealed record RestoreDataCommand(
         bool IsRequested(string index) => Request.Indices.Any(pattern => RequestedIndices.SelectsName(pattern, index));
     }
 
-    private async Task<bool> HasBegunToReplaceStateAsync(CommandRun run) => ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
+    private async Task<bool> HasBegunToReplaceStateAsync(CommandRun run) =>
+        ReplacesState && await RestoreSession.IsUnfinishedAsync(run, Request);
 
-    private static async Task<ElasticsearchClient> AdminAsync(CommandRun run) =>
+    private static async Task<ElasticsearchClient> AdminClientAsync(CommandRun run) =>
         await (await run.ClusterAsync()).ClientAsync(ClusterUse.Admin, run.Cancellation);
 
-    private static Problem? MissingFiles(CommandRun run) => CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.Definitions);
+    private static Problem? MissingFilesProblem(CommandRun run) =>
+        CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.Definitions);
 
     /// <summary>
     /// Applies the definitions in <c>cluster/</c>. An outdated checkout is not applied, because it could remove users that a colleague has
@@ -154,13 +157,13 @@ internal sealed record RestoreDataCommand(
     {
         if (declarations is null)
         {
-            var missing = MissingFiles(run)!;
+            var missing = MissingFilesProblem(run)!;
             return outcome.Warn($"cluster/ was not applied, because {missing.What}", missing.Remedy.Then($"then {Advice.Deploy}"));
         }
 
         try
         {
-            var guard = new RemovalGuard(run.Context, confirm: null) { Command = Advice.Deploy };
+            var guard = new RemovalGuard(run.Context, confirm: null) { RerunCommand = Advice.Deploy };
             await guard.RequireForDefinitionsAsync(cluster, run.Cancellation);
         }
         catch (StageException failure)
@@ -245,9 +248,9 @@ internal sealed record RestoreDataCommand(
         foreach (var warning in await new RestoredLifecycles(session.Run, session.Client).ResumePoliciesAsync()) session.Warn(warning);
         await session.ClearRecordAsync();
         inPlace.RequireAllRepaired();
-        if (inPlace.Results is []) return StageOutcome.Unchanged(Name, "nothing is left to restore").With([.. session.Warnings]);
+        if (inPlace.ResultLines is []) return StageOutcome.Unchanged(Name, "nothing is left to restore").With([.. session.Warnings]);
 
-        return StageOutcome.Changed(Name, string.Join("; ", inPlace.Results), ("Snapshot", inPlace.Plan.Snapshots))
+        return StageOutcome.Changed(Name, string.Join("; ", inPlace.ResultLines), ("Snapshot", inPlace.Plan.Snapshots))
             .With([.. session.Warnings]);
     }
 
@@ -282,7 +285,7 @@ internal sealed record RestoreDataCommand(
         if (record.Undo is not null)
             run.Output.Say($"The global state and feature states from before the restore are kept in snapshot {record.Undo}");
 
-        var repaired = inPlace.Results;
+        var repaired = inPlace.ResultLines;
         string[] results = proofs.Count == 0 ? [.. repaired] : [.. repaired, RestoreProof.Summary(proofs)];
         var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
         var proofFacts = shown.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
@@ -298,18 +301,18 @@ internal sealed record RestoreDataCommand(
         RestoreSession session, RestorePlans plans, RestorePlan plan, RestoreRecord record)
     {
         var snapshot = plan.Snapshot.Snapshot;
-        var order = plans.All.Select(each => each.Snapshot.Snapshot);
-        var hasAliases = record.AreAliasesSetUpFor(snapshot, order) || plan.Indices.Count == 0;
-        var recorded = hasAliases ? record : record with { WithAliases = [snapshot] };
+        var snapshotOrder = plans.All.Select(each => each.Snapshot.Snapshot);
+        var hasAliases = record.AreAliasesSetUpFor(snapshot, snapshotOrder) || plan.Indices.Count == 0;
+        var updatedRecord = hasAliases ? record : record with { WithAliases = [snapshot] };
         var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn)
         {
-            HasAliases = hasAliases,
-            FitsReplicas = !session.IsFromOwnRepository,
-            NoteAliasesAsync = () => hasAliases ? Task.CompletedTask : session.SaveAsync(recorded),
+            AreAliasesSetUp = hasAliases,
+            ReducesReplicas = !session.IsFromOwnRepository,
+            OnAliasesSetUpAsync = () => hasAliases ? Task.CompletedTask : session.SaveAsync(updatedRecord),
         };
 
         await restore.RunAsync(plan, session.Run.Cancellation);
-        return recorded;
+        return updatedRecord;
     }
 
     private static async Task WarnOfUnfinishedMoveAsync(RestoreSession session, List<RestoreProof> proofs)
@@ -327,14 +330,14 @@ internal sealed record RestoreDataCommand(
 
     private static async Task RequireChecksumsMatchAsync(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
     {
-        var invalid = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
-        if (invalid.Count == 0) return;
+        var mismatchedIndices = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
+        if (mismatchedIndices.Count == 0) return;
 
         // Another run would find the same difference, so the restore does not stay unfinished.
         await session.ClearRecordAsync();
         throw new StageException(
             $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
-                + $"{RestoreSelection.Listed(invalid)}.",
+                + $"{RestoreSelection.Listed(mismatchedIndices)}.",
             "if clients have written to these indices since the restore, the difference is expected; "
                 + "otherwise, do not rely on this snapshot: restore the indices from another snapshot under new names");
     }

@@ -20,7 +20,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
     public override Effect Effect => Effect.ChangesCluster;
 
     /// <summary>Returns false: a failed drill leaves no unfinished work, because it always deletes its temporary index.</summary>
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+    public override Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

@@ -44,14 +44,14 @@ internal sealed class RestorePlanner(RestoreSession session)
     private async Task<bool> RecordAppliesAsync(RestoreRequest request, RestoreSite target)
     {
         var catalogue = await session.CatalogueAsync();
-        var recorded =
+        var recordedSnapshot =
             await catalogue.FindFirstAsync(catalogue.All.Where(each => each.Snapshot == Record!.Snapshot), _ => true, Cancellation);
-        if (recorded is null) return false;
+        if (recordedSnapshot is null) return false;
         if (request.IsWholeCluster) return true;
         if (request.Features.Length > 0)
         {
             var all = await catalogue.LoadForAsync(request with { Snapshot = null }, target.Oldest, finishedByMillis: null, Cancellation);
-            return !Record!.IsLostAgain(request.Features, target, recorded, all);
+            return !Record!.IsLostAgain(request.Features, target, recordedSnapshot, all);
         }
 
         var (choice, _) = await ChooseAsync(request, target);
@@ -59,7 +59,7 @@ internal sealed class RestorePlanner(RestoreSession session)
     }
 
     /// <summary>Chooses the snapshots to restore. A resumed run considers only the snapshots that the interrupted run could see.</summary>
-    private async Task<(SnapshotChoice Choice, List<SnapshotContent> Among)> ChooseAsync(RestoreRequest request, RestoreSite target)
+    private async Task<(SnapshotChoice Choice, List<SnapshotContent> Candidates)> ChooseAsync(RestoreRequest request, RestoreSite target)
     {
         var requested = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
         var catalogue = await session.CatalogueAsync();
@@ -75,8 +75,9 @@ internal sealed class RestorePlanner(RestoreSession session)
             var name = part.Snapshot.Snapshot;
             var found = await session.Client.SnapshotContentsAsync(session.Repository, name, Cancellation);
             var snapshot = found.Single();
-            var cleared = await HiddenIndices.WithoutPlaceholdersAsync(session.Client, part.Request, snapshot, target, Cancellation);
-            plans.Add(new(part.Request, snapshot, cleared, session.IsResuming));
+            var withoutPlaceholders =
+                await HiddenIndices.WithoutPlaceholdersAsync(session.Client, part.Request, snapshot, target, Cancellation);
+            plans.Add(new(part.Request, snapshot, withoutPlaceholders, session.IsResuming));
         }
 
         return plans;

@@ -8,9 +8,9 @@ using Quorum.Snapshots.Restore;
 namespace Quorum.Restore;
 
 /// <summary>The plans of one restore: one for each snapshot that it reads.</summary>
-/// <param name="SnapshotsUntil">When the repository's newest snapshot ended, in milliseconds since 1970.</param>
+/// <param name="SnapshotCutoffMillis">When the repository's newest snapshot ended, in milliseconds since 1970.</param>
 internal sealed record RestorePlans(
-    IReadOnlyList<RestorePlan> All, SnapshotChoice Choice, StateRestoreImpact State, long SnapshotsUntil)
+    IReadOnlyList<RestorePlan> All, SnapshotChoice Choice, StateRestoreImpact State, long SnapshotCutoffMillis)
 {
     /// <summary>
     /// The plan that runs first and restores the feature states. There are further plans only if some indices must come from other
@@ -22,7 +22,7 @@ internal sealed record RestorePlans(
 
     public IEnumerable<string> Lines() =>
     [
-        .. Losses(),
+        .. LossLines(),
         .. First.Lines(),
         .. Replaced.Lines,
         .. AliasRule.Lines(First),
@@ -54,7 +54,7 @@ internal sealed record RestorePlans(
     }
 
     /// <summary>Lists what the restore cannot bring back, so that users who rebuild a cluster know what they must recreate.</summary>
-    private IEnumerable<string> Losses()
+    private IEnumerable<string> LossLines()
     {
         var startTime = Durations.Day(First.Snapshot.Started);
         if (First.Request.Before is { } time)

@@ -77,7 +77,7 @@ internal sealed class RestoreSession
     private CancellationToken Cancellation => Run.Cancellation;
 
     /// <summary>The key under which this restore's progress is saved. It identifies both the cluster and what is being restored.</summary>
-    private string Key => $"{ClusterUuid} {_request.Key}";
+    private string RecordKey => $"{ClusterUuid} {_request.Key}";
 
     public static async Task<RestoreSession> ConnectAsync(
         CommandRun run, ProvisionedCluster cluster, RestoreRequest request)
@@ -103,13 +103,13 @@ internal sealed class RestoreSession
         }
 
         session._storedRecords = await ReadRecordsAsync(run);
-        session.Record = session._storedRecords?.Of(session.Key);
+        session.Record = session._storedRecords?.Of(session.RecordKey);
         session.IsResuming = session.Record is not null || run.Work.Resumed is not null;
         return session;
     }
 
     /// <summary>Returns whether an unfinished restore is recorded for the request.</summary>
-    public static async Task<bool> IsOpenAsync(CommandRun run, RestoreRequest request)
+    public static async Task<bool> IsUnfinishedAsync(CommandRun run, RestoreRequest request)
     {
         var cluster = await run.ClusterAsync();
         var uuid = await cluster.Site.Store.ReadBootstrappedAsync(run.Cancellation);
@@ -159,15 +159,15 @@ internal sealed class RestoreSession
         var plan = plans.First;
         var isSubset = !remainingRequest.Indices.SequenceEqual(_request.Indices);
         var undoSnapshot = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
-        var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await ReadAllocationSettingsAsync(), undoSnapshot)
+        var record = new RestoreRecord(RecordKey, plan.Snapshot.Snapshot, await ReadAllocationSettingsAsync(), undoSnapshot)
         {
-            SnapshotsUntil = plans.SnapshotsUntil,
+            SnapshotsUntil = plans.SnapshotCutoffMillis,
             Indices = isSubset ? remainingRequest.Indices : null,
         };
         if (Logins is not null && !await Logins.IsSecurityIndexDownAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation) };
 
-        foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Drops).Where(_ => _request.IsWholeCluster))
+        foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Supersedes).Where(_ => _request.IsWholeCluster))
             _storedRecords = _storedRecords?.Without(KeyOfFullRestore(abandoned));
 
         await SaveAsync(record);
@@ -190,7 +190,7 @@ internal sealed class RestoreSession
 
     public async Task ClearRecordAsync()
     {
-        if (_storedRecords?.Of(Key) is not null) await WriteAsync(_storedRecords.Without(Key));
+        if (_storedRecords?.Of(RecordKey) is not null) await WriteAsync(_storedRecords.Without(RecordKey));
     }
 
     /// <summary>
@@ -212,7 +212,7 @@ internal sealed class RestoreSession
             .ToDictionary();
     }
 
-    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.PrependTo(_storedRecords?.Without(Key)));
+    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.PrependTo(_storedRecords?.Without(RecordKey)));
 
     public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
 

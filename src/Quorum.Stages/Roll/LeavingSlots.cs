@@ -129,10 +129,10 @@ internal sealed class LeavingSlots(StageContext context)
 
         // A failed stack update may have left behind the Auto Scaling group of a removed slot. Quorum normally refuses to delete a slot's
         // group, so allow it here, provided that no removed slot still runs a node.
-        var idle = deployed.KeptVolumes.Select(slot => slot.Name).ToList();
-        if (idle.Count > 0 && await IsAnyRunningAsync(idle, cancellation)) idle = [];
+        var stoppedSlots = deployed.KeptVolumes.Select(slot => slot.Name).ToList();
+        if (stoppedSlots.Count > 0 && await IsAnyRunningAsync(stoppedSlots, cancellation)) stoppedSlots = [];
 
-        var releasedGroups = released.Slots.Concat(idle).Select(DriftGuard.GroupOf);
+        var releasedGroups = released.Slots.Concat(stoppedSlots).Select(DriftGuard.GroupOf);
         var provision = settings.Provision with { Allow = [.. released.Allow, .. releasedGroups] };
         return settings with { Infra = infra, Provision = provision };
     }

@@ -36,8 +36,8 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     {
         if (slots.Count == 0) return slots;
 
-        var moving = await FindSlotsToResizeAsync(cancellation);
-        var unchangedNames = context.Settings.Infra.Slots.Select(slot => slot.Name).Except(moving.Select(slot => slot.Name));
+        var slotsToResize = await FindSlotsToResizeAsync(cancellation);
+        var unchangedNames = context.Settings.Infra.Slots.Select(slot => slot.Name).Except(slotsToResize.Select(slot => slot.Name));
         return [.. slots.IntersectBy(unchangedNames, slot => slot.Name)];
     }
 
@@ -58,21 +58,23 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         var types = await TypesAsync(cancellation);
         var currentTypes = slots.ToDictionary(slot => slot.Name, slot => types[slot.Name].First());
         var version = context.Settings.ElasticsearchVersion;
-        var unmoved = await cluster.Site.GoalAsync(image, version, register: false, cancellation, types: currentTypes);
+        var currentTypesGoal = await cluster.Site.GoalAsync(image, version, register: false, cancellation, instanceTypes: currentTypes);
         var ecs =
-            await AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
+            await AwsFailures.Explain(
+                ReadFailedMessage, Permissions, () => cluster.Site.Ecs.ReadAsync(currentTypesGoal, cancellation).AsTask());
 
-        var keepsShape = ecs.Slots.All(service => service.Exists) && RoleChanges.Pending(unmoved, ecs).IsEmpty;
-        var keepsVersion = ecs.Slots.All(service => service.Version == unmoved.Slots[0].Version);
-        var changesOnlyTypes = unmoved.All.All(slot => unmoved.Slots[slot].Target == ecs.Slots[slot].TaskDefinition);
+        var keepsSlotsAndRoles = ecs.Slots.All(service => service.Exists) && RoleChanges.Pending(currentTypesGoal, ecs).IsEmpty;
+        var keepsVersion = ecs.Slots.All(service => service.Version == currentTypesGoal.Slots[0].Version);
+        var changesOnlyTypes = currentTypesGoal.All.All(slot => currentTypesGoal.Slots[slot].Target == ecs.Slots[slot].TaskDefinition);
         var anyIsDown = ecs.Slots.Any(service => service.Task is not { Health: TaskHealth.Healthy } || SlotFailure.IsOutOfMemory(service));
-        return keepsShape && keepsVersion && (changesOnlyTypes || anyIsDown);
+        return keepsSlotsAndRoles && keepsVersion && (changesOnlyTypes || anyIsDown);
     }
 
     public async Task<Goal> GoalAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {
         var next = slots.ToDictionary(slot => slot.Name, slot => slot.InstanceType);
-        var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation, types: next);
+        var goal = await cluster.Site.GoalAsync(
+            image, context.Settings.ElasticsearchVersion, register: true, cancellation, instanceTypes: next);
         return DeclaredAttributes.Add(await WithNewInstancesAsync(goal, slots, cancellation), context.Settings);
     }
 
@@ -82,10 +84,10 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         var names = slots.Select(slot => slot.Name).ToHashSet();
         var templates =
             await AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.Instances.TemplatesAsync(cancellation));
-        var moved = goal.Slots.Select(slot => names.Contains(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
-        return new(goal.ClusterName, moved);
+        var updatedSlots = goal.Slots.Select(slot => names.Contains(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
+        return new(goal.ClusterName, updatedSlots);
     }
 
     private Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
-        AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.TypesAsync(cancellation));
+        AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.InstanceTypesAsync(cancellation));
 }

@@ -11,7 +11,7 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgress> progress)
 {
-    private const string Fact = "Users";
+    private const string FactName = "Users";
 
     /// <summary>A description of the changes to roles and users. It is null until they have been checked.</summary>
     private string? _changeSummary;
@@ -53,11 +53,11 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
     /// <exception cref="StepFailedException">The users could not be checked.</exception>
     public async Task<StageOutcome> RequireAsync(StageOutcome outcome, CancellationToken cancellation)
     {
-        if (_changeSummary is not null) return outcome.With(Fact, _changeSummary);
+        if (_changeSummary is not null) return outcome.With(FactName, _changeSummary);
 
         const string failureMessage = "Quorum's users and roles could not be checked or updated";
         var changed = await StepFailedException.WrapFailureAsync(failureMessage, EnsureAsync(cancellation));
-        return changed is { Count: > 0 } ? outcome.With(Fact, DescribeChanges(changed)) : outcome;
+        return changed is { Count: > 0 } ? outcome.With(FactName, DescribeChanges(changed)) : outcome;
     }
 
     private static string DescribeChanges(IReadOnlyList<string> changed) => $"set up {Words.List(changed)}";

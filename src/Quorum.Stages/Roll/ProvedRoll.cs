@@ -33,7 +33,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     {
         await RequireOneVolumeAsync(goal, cancellation);
         var history = new RollHistory(context.Clock, _proof.Steps.Watch(progress));
-        var world = World(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
+        var world = CreateWorld(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
         return await ProveAsync(stage, goal, history, RollAsync, progress, cancellation);
 
         async Task RollAsync()
@@ -44,14 +44,14 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     }
 
     /// <summary>Works like <see cref="RunAsync"/>, but slots may also leave or change their roles.</summary>
-    /// <param name="afterwards">
+    /// <param name="followUpGoals">
     /// Further rolls to run while the same test clients keep writing. Each roll's target state is computed after the previous roll has
     /// finished.
     /// </param>
     public async Task<StageRun<RolledCluster>> ReshapeAsync(
         string stage,
         Shape shape,
-        IAsyncEnumerable<Goal> afterwards,
+        IAsyncEnumerable<Goal> followUpGoals,
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
@@ -61,7 +61,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var connect = await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation);
 
         var elasticsearch = site.Elasticsearch(connect, shape);
-        var allSlots = World(connect, history, progress) with { Elasticsearch = elasticsearch };
+        var allSlotsWorld = CreateWorld(connect, history, progress) with { Elasticsearch = elasticsearch };
         var world = new ReshapeWorld(WorldFor, new ReshapeAdapter(elasticsearch, site.Ecs))
         {
             BeforeFirstStep = cancelled => _proof.StartAsync(progress, cancelled),
@@ -71,7 +71,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
         // Create separate AWS and Elasticsearch adapters for a roll that covers only some slots. The adapters identify slots by list
         // position, and the positions differ in the shorter list.
-        RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? allSlots : World(connect, history, progress);
+        RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? allSlotsWorld : CreateWorld(connect, history, progress);
 
         async Task DriveAsync()
         {
@@ -80,7 +80,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             if (result.Pace.IsKnown) await site.Store.NoteDrainPaceAsync(result.Pace, cancellation);
             if (result.End != RollEnd.Completed) return;
 
-            await foreach (var goal in afterwards)
+            await foreach (var goal in followUpGoals)
             {
                 await RequireOneVolumeAsync(goal, cancellation);
                 history.Rolls.Add(await new RollDriver(WorldFor(goal), policy).RunAsync(goal, cancellation));
@@ -94,18 +94,18 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     public Task RequireOneVolumeAsync(Goal goal, CancellationToken cancellation) =>
         new DuplicateVolumes(context.Aws.Ec2, context.Settings, cancellation).RequireNoneAsync(goal, cluster.Site.Instances);
 
-    private RollWorld World(
+    private RollWorld CreateWorld(
         Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
     {
         var site = cluster.Site;
-        var owner = context.Lock.SharedLock;
+        var lockOwner = context.Lock.SharedLock;
         var elasticsearch = site.Elasticsearch(connect);
 
         // Seed the polling jitter from the clock, so that tests with a simulated clock get the same jitter every time.
         var jitter = new Random(context.Clock.Now.GetHashCode());
         var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
         var store = new RollbackPointStore(site.Store, new(cluster));
-        return new(ecs, elasticsearch, store, context.Clock, jitter.NextDouble, history.Journal, owner)
+        return new(ecs, elasticsearch, store, context.Clock, jitter.NextDouble, history.Journal, lockOwner)
         {
             BeforeFirstSet = async (next, cancelled) =>
             {
@@ -142,13 +142,13 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             if (report is not null) context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
 
             if (history.Rolls is [.., { End: RollEnd.Halted or RollEnd.RolledBack } failed])
-                await ReplaceCutSnapshotsAsync(failed, progress, cancellation);
+                await RetakePartialSnapshotsAsync(failed, progress, cancellation);
 
-            RequireInTime(history);
-            if (report is null || history.Halt is not null) throw await instances.ExplainAsync(history.Halt!, cancellation);
+            ThrowIfOutOfTime(history);
+            if (report is null || history.ReshapeError is not null) throw await instances.ExplainAsync(history.ReshapeError!, cancellation);
 
             var end = history.Rolls[^1].End;
-            if (end == RollEnd.Halted) throw await HaltAsync(report, history, cancellation);
+            if (end == RollEnd.Halted) throw await HaltErrorAsync(report, history, cancellation);
             if (end != RollEnd.Completed) throw new RollEndedException(report);
 
             await _proof.FinishAsync(progress, cancellation);
@@ -165,10 +165,11 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
             return new(outcome, new(report, _proof.StatusBefore, _proof.Result));
         }
-        catch (StageException ended)
+        catch (StageException rollFailure)
         {
             await _proof.StopAsync(progress);
-            ended.Evidence = new RolledCluster((ended as RollEndedException)?.Report ?? report, _proof.StatusBefore, _proof.Result);
+            rollFailure.Evidence = new RolledCluster(
+                (rollFailure as RollEndedException)?.Report ?? report, _proof.StatusBefore, _proof.Result);
             throw;
         }
         finally
@@ -177,10 +178,10 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
     }
 
-    private async Task ReplaceCutSnapshotsAsync(RollResult failed, IProgress<StageProgress> progress, CancellationToken cancellation)
+    private async Task RetakePartialSnapshotsAsync(RollResult failed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var canBeSaved = failed.Last.Cluster is { Unread: null, Health: not HealthStatus.Red };
-        if (!canBeSaved || failed.Record.TouchedSlots.IsEmpty) return;
+        var canTakeSnapshot = failed.Last.Cluster is { Unread: null, Health: not HealthStatus.Red };
+        if (!canTakeSnapshot || failed.Record.TouchedSlots.IsEmpty) return;
 
         try
         {
@@ -194,20 +195,20 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
     }
 
-    private static void RequireInTime(RollHistory history)
+    private static void ThrowIfOutOfTime(RollHistory history)
     {
         if (RunDeadline.Current is not { } end) return;
 
-        var late = history.OutOfTime;
-        end.HasProgressed |= history.HasChangedSlots || late is { HasProgressed: true };
-        if (late is not null) throw end.StopException(late.Text).AsFailure();
+        var outOfTime = history.OutOfTime;
+        end.HasProgressed |= history.HasChangedSlots || outOfTime is { HasProgressed: true };
+        if (outOfTime is not null) throw end.StopException(outOfTime.Text).AsFailure();
     }
 
     /// <summary>
     /// Builds the error for a halted roll. It first checks the cluster for a root cause that a retry cannot fix, such as a damaged volume.
     /// If there is one, the error explains how to fix that cause.
     /// </summary>
-    private async Task<RollEndedException> HaltAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
+    private async Task<RollEndedException> HaltErrorAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
     {
         var problem = await cluster.Status.FindPermanentProblemAsync(cancellation);
         var report = problem is null
@@ -215,6 +216,6 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             : halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
 
         // Blame the slot and not the new revision if the volume is damaged, because the slot would fail with any revision.
-        return new(report) { IsHeldBySlot = history.IsHeldBySlot || problem?.Name == SlotPrerequisites.VolumeDamaged };
+        return new(report) { IsHeldBySlot = history.IsHaltedByInstanceOrDisk || problem?.Name == SlotPrerequisites.VolumeDamaged };
     }
 }

@@ -34,15 +34,15 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         run.Results.Store(rolled);
 
         // Replace the bastion last, because the roll connects to the cluster through it.
-        if (selection.Bastion is { } bastion)
+        if (selection.BastionToReplace is { } bastion)
         {
             await new BastionRefresh(run, cluster).ReplaceAsync(bastion);
             var slotsSummary = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
             outcome = outcome with { Result = StageResult.Changed, Summary = $"{slotsSummary}replaced the bastion" };
         }
 
-        outcome = selection.Warn(outcome);
-        var withSpareMemory = await cluster.Site.WithSpareMemoryAsync(run.Cancellation);
+        outcome = selection.WithEventsWarning(outcome);
+        var withSpareMemory = await cluster.Site.SlotsWithSpareMemoryAsync(run.Cancellation);
         if (withSpareMemory.Count == 0) return outcome;
 
         Remedy remedy = $"to let {Words.List(withSpareMemory)} use the memory of the larger instances, run {Advice.Deploy}";
@@ -58,16 +58,17 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
 
         var plan = RefreshPlan.Of(observed, selection.Goal, RollPolicies.For(run.Settings));
         var text = $"{plan}".TrimEnd();
-        if (selection.Bastion is not null)
+        if (selection.BastionToReplace is not null)
         {
             var slotsSummary = plan.Roll.NothingToDo ? "" : $"{text}\n";
-            return selection.Warn(StageOutcome.Planned(Name, $"{slotsSummary}would replace the bastion, {selection.Bastion}"));
+            return selection.WithEventsWarning(
+                StageOutcome.Planned(Name, $"{slotsSummary}would replace the bastion, {selection.BastionToReplace}"));
         }
 
-        return selection.Warn(plan.Roll.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text));
+        return selection.WithEventsWarning(plan.Roll.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text));
     }
 
-    private async Task<Choice> ChooseAsync(CommandRun run, ProvisionedCluster cluster)
+    private async Task<RefreshSelection> ChooseAsync(CommandRun run, ProvisionedCluster cluster)
     {
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
         var fullGoal = await cluster.Site.RefreshGoalAsync(run.Cancellation);
@@ -79,11 +80,11 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
             failure => ([], failure.Message),
             async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, fullGoal.ClusterName, run.Cancellation), (string?)null));
 
-        var slots = fullGoal.Slots.Select(slot => slot with { Unwanted = UnwantedOf(slot) });
+        var slots = fullGoal.Slots.Select(slot => slot with { Unwanted = InstanceToReplace(slot) });
         var bastion = await new BastionRefresh(run, cluster).FindInstanceToReplaceAsync(eventLookup.Events);
         return new(new(fullGoal.ClusterName, slots), bastion, eventLookup.ReadError);
 
-        UnwantedInstance? UnwantedOf(RollSlot slot) =>
+        UnwantedInstance? InstanceToReplace(RollSlot slot) =>
             eventLookup.Events.FirstOrDefault(scheduled => scheduled.Slot == slot.Name) is { } found
                 ? new(found.InstanceId, $"has {found.Code} scheduled for {ExpiringItem.FormatDate(found.At)}")
                 : null;
@@ -99,8 +100,8 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, fullGoal, namedSlots);
         await run.Work.RecordGoalAsync(string.Join('+', instances));
 
-        var unwanted = namedSlots.AsEnumerable().Zip(instances).ToDictionary();
-        var slots = fullGoal.Slots.Select((slot, index) => unwanted.TryGetValue(index, out var instance)
+        var instancesToReplace = namedSlots.AsEnumerable().Zip(instances).ToDictionary();
+        var slots = fullGoal.Slots.Select((slot, index) => instancesToReplace.TryGetValue(index, out var instance)
             ? slot with { Unwanted = new(instance, "was selected for replacement") }
             : slot with { Launch = null });
         return new(fullGoal.ClusterName, slots);
@@ -121,11 +122,11 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
             Advice.Status);
     }
 
-    /// <param name="Bastion">The bastion's instance, when it is to be replaced.</param>
+    /// <param name="BastionToReplace">The bastion's instance, when it is to be replaced.</param>
     /// <param name="EventsReadError">Null when EC2's scheduled events were read successfully or were not needed.</param>
-    private sealed record Choice(Goal Goal, string? Bastion = null, string? EventsReadError = null)
+    private sealed record RefreshSelection(Goal Goal, string? BastionToReplace = null, string? EventsReadError = null)
     {
-        public StageOutcome Warn(StageOutcome outcome) => EventsReadError is null
+        public StageOutcome WithEventsWarning(StageOutcome outcome) => EventsReadError is null
             ? outcome
             : outcome.Warn($"EC2's scheduled events could not be checked: {EventsReadError}");
     }

@@ -21,7 +21,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     public List<RollResult> Rolls { get; } = [];
 
     /// <summary>The error that halted the removal of slots or a change of node roles, or null if there was none.</summary>
-    public StageException? Halt => _reshapeResult is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
+    public StageException? ReshapeError => _reshapeResult is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapeOutcomeText, why) : null;
 
     /// <summary>
     /// Set if the run halted because its CI job was about to time out or its credentials were about to expire; otherwise null.
@@ -30,7 +30,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         (_reshapeResult?.Why ?? []).Append(Rolls.LastOrDefault()?.Decision.Why).FirstOrDefault(why => why?.Name == TimeLeft.Name);
 
     /// <summary>True if the last roll halted because of a slot's instance or disk, rather than the change being deployed.</summary>
-    public bool IsHeldBySlot =>
+    public bool IsHaltedByInstanceOrDisk =>
         Rolls is [.., { End: RollEnd.Halted, Last.Record.Direction: RollDirection.Forward, Decision.Why.Name: var why }]
         && (HaltReason.OfAMachine.Contains(why) || why == "disk-low-watermark");
 
@@ -38,7 +38,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     public bool HasChangedSlots =>
         Journal.Entries.Concat(_steps).Any(entry => entry.Kind is nameof(DecisionKind.Stop) or nameof(DecisionKind.Create));
 
-    private string ReshapingEnd => $"{_reshapeResult?.End}".ToLowerInvariant();
+    private string ReshapeOutcomeText => $"{_reshapeResult?.End}".ToLowerInvariant();
 
     private IReadOnlyList<string> Removed => _reshapeResult?.Removed ?? [];
 
@@ -58,7 +58,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     public RollReport? Report()
     {
         if (Rolls.Count == 0) return null;
-        if (Rolls.Count == 1 && _steps.Count == 0 && Halt is null) return RollReport.Of(Rolls[0], Journal, _started);
+        if (Rolls.Count == 1 && _steps.Count == 0 && ReshapeError is null) return RollReport.Of(Rolls[0], Journal, _started);
 
         var reports = Rolls.ConvertAll(
             roll => RollReport.Of(roll with { Took = clock.Now - _started }, Journal, _started));
@@ -68,8 +68,8 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         return last with
         {
             Outcome = outcome,
-            Reason = Halt?.Message ?? last.Reason,
-            WayOut = Halt?.WayOut ?? last.WayOut,
+            Reason = ReshapeError?.Message ?? last.Reason,
+            WayOut = ReshapeError?.WayOut ?? last.WayOut,
             Sets = sets,
             Touched = [.. reports.SelectMany(report => report.Touched).Distinct()],
             Created = [.. reports.SelectMany(report => report.Created)],
@@ -78,7 +78,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
             Timeline = last.Timeline with
             {
                 Outcome = outcome,
-                Reason = Halt?.Message ?? last.Timeline.Reason,
+                Reason = ReshapeError?.Message ?? last.Timeline.Reason,
                 Sets = sets.Count,
                 Slots = [.. last.Timeline.Slots.Select(slot => slot with { Removed = RemovalTimeOf(slot.Name) })],
             },
@@ -117,7 +117,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 
     private string OverallOutcome(RollReport last)
     {
-        if (Halt is not null) return ReshapingEnd;
+        if (ReshapeError is not null) return ReshapeOutcomeText;
 
         return Rolls[^1].End == RollEnd.Completed ? RollOutcome.Completed : last.Outcome;
     }
@@ -139,7 +139,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     private string DescribeChanges(RollReport report)
     {
         var onlyStarted = report.Touched.Count + Removed.Count == 0;
-        (int Slots, string What)[] changes =
+        (int Slots, string Verb)[] changes =
         [
             (report.Created.Count, onlyStarted ? "started, the cluster is green" : "started"),
             (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "set")}"),
@@ -147,7 +147,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         ];
         var phrases = changes
             .Where(change => change.Slots > 0)
-            .Select(change => $"{Words.Count(change.Slots, "slot")} {change.What}");
+            .Select(change => $"{Words.Count(change.Slots, "slot")} {change.Verb}");
         return Words.List(phrases);
     }
 }

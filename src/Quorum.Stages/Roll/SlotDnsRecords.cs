@@ -45,7 +45,7 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
 
     private async Task<List<SlotOutputs>> FindSlotsWithoutRecordAsync(string zone, InfraOutputs cluster)
     {
-        using var http = context.Aws.Signed(HostedZone.Service);
+        using var http = context.Aws.SigningClient(HostedZone.Service);
         var names = await new HostedZone(http, zone, cancellation).NamesAsync();
         return [.. cluster.Slots.ExceptBy(names, slot => slot.HostName)];
     }
@@ -69,13 +69,14 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
         var running = await context.Aws.Ec2.TaggedAsync(context.Settings.ClusterName, SlotTag, [], ["running"], cancellation);
         var registered = (await context.EcsCluster.InstancesAsync(cancellation)).Select(instance => instance.Ec2InstanceId);
         var booted = running.IntersectBy(registered, instance => instance.InstanceId).ToLookup(instance => instance.Tags.Value(SlotTag));
-        var due = slots.FindAll(slot => booted.Contains(slot.Name));
-        if (due.Count == 0) return [];
+        var bootedSlots = slots.FindAll(slot => booted.Contains(slot.Name));
+        if (bootedSlots.Count == 0) return [];
 
-        var records = due.Select(slot => (slot.HostName, booted[slot.Name].MaxBy(instance => instance.LaunchTime)!.PrivateIpAddress));
-        using var http = await context.Aws.SignedForAChangeAsync(HostedZone.Service);
+        var records = bootedSlots.Select(slot =>
+            (slot.HostName, booted[slot.Name].MaxBy(instance => instance.LaunchTime)!.PrivateIpAddress));
+        using var http = await context.Aws.SigningWriteClientAsync(HostedZone.Service);
         await new HostedZone(http, zone, cancellation).WriteAsync(records, TtlSeconds);
-        return due.ConvertAll(slot => slot.Name);
+        return bootedSlots.ConvertAll(slot => slot.Name);
     }
 
     private StageException ZoneDeletedError() => new(

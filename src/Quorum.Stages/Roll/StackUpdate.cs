@@ -33,16 +33,16 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         var settings = await context.StackSettingsAsync(cancellation);
         var deferredVolumes = new HeldVolumes(context);
         IDisposable? cacheSuspension = null;
-        var stage = context.CreateProvisionStage(CheckOf(guard), deferredVolumes.Wrap(adjustSettings), BeginWritingAsync);
+        var stage = context.CreateProvisionStage(PlanCheckOf(guard), deferredVolumes.Wrap(adjustSettings), BeginWritingAsync);
 
         context.IsUpdatingTheStack = true;
         try
         {
             var result = await UpdateAsync();
-            if (result.Changes.Count > 0) await context.Aws.Changes.NotifyAsync(Change.Lasts);
+            if (result.Changes.Count > 0) await context.Aws.Changes.NotifyAsync(Change.Lasting);
             await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
 
-            var outcome = deferredVolumes.Warn(result.Outcome);
+            var outcome = deferredVolumes.WithWarning(result.Outcome);
             if (await new SlotDnsRecords(context, progress, cancellation).WriteMissingAsync() is { } warning)
                 outcome = outcome.Warn(warning) with { Result = StageResult.Changed };
             return result with { Outcome = outcome };
@@ -97,7 +97,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
         var settings = await context.StackSettingsAsync(cancellation);
         var leaving = new LeavingSlots(context);
-        var stage = context.CreateProvisionStage(CheckOf(new(context)), leaving.CheckedSettingsAsync);
+        var stage = context.CreateProvisionStage(PlanCheckOf(new(context)), leaving.CheckedSettingsAsync);
         if (await context.IsLocalCloudDownAsync(cancellation))
         {
             stage = context.CreateProvisionStage(keep: leaving.OfflineSettingsAsync);
@@ -107,7 +107,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         return await stage.PlanAsync(settings, progress, cancellation);
     }
 
-    private PlanCheck CheckOf(SlotGuard guard) => async (plan, cancellation) =>
+    private PlanCheck PlanCheckOf(SlotGuard guard) => async (plan, cancellation) =>
     {
         if (plan.Any(step => step.Operation is OperationType.Delete or OperationType.Replace)) context.Facts.Discard();
         await guard.RequireAsync(plan, cancellation);

@@ -19,7 +19,7 @@ internal sealed record StartSlotsCommand : Command
     /// <summary>
     /// Returns false: a failure leaves no unfinished work, because ECS keeps trying to start the slot. Status reports why the slot fails.
     /// </summary>
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+    public override Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

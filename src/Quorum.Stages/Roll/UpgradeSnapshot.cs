@@ -14,7 +14,7 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster cluster)
 {
-    private const string Fact = "Snapshot before the upgrade";
+    private const string FactName = "Snapshot before the upgrade";
 
     /// <summary>How long the snapshot is reused if the upgrade was interrupted before it restarted any node.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromHours(24);
@@ -25,37 +25,40 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        var wanted = context.Settings.ElasticsearchVersion;
-        var running = await context.DeployedImages.VersionsAsync(cancellation);
-        if (running.All(version => version == wanted)) return [];
-        if (context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade)) return [new(Fact, "skipped with --skip-rules")];
+        var targetVersion = context.Settings.ElasticsearchVersion;
+        var runningVersions = await context.DeployedImages.VersionsAsync(cancellation);
+        if (runningVersions.All(version => version == targetVersion)) return [];
+        if (context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade)) return [new(FactName, "skipped with --skip-rules")];
 
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
-        var why = $"before-{wanted}";
+        var snapshotReason = $"before-{targetVersion}";
         var newest = await snapshots.NewestHeadAsync(cancellation);
 
         // When resuming a partly finished upgrade, reuse the snapshot from before the upgrade, however old it is. A new snapshot would be
         // useless for reverting, because the old Elasticsearch version could not restore it.
-        var hasBegun = running.Contains(wanted);
-        if (newest is not null && hasBegun) newest = await snapshots.NewestForAsync(why, cancellation);
-        if (newest is not null && ClusterSnapshots.IsFor(why, newest.Snapshot) && (hasBegun || context.Clock.Now - newest.Ended < MaxAge))
-            return [new(Fact, $"{newest.Repository}/{newest.Snapshot}, taken when this upgrade began")];
+        var hasBegun = runningVersions.Contains(targetVersion);
+        if (newest is not null && hasBegun) newest = await snapshots.NewestForAsync(snapshotReason, cancellation);
+        if (newest is not null
+            && ClusterSnapshots.IsFor(snapshotReason, newest.Snapshot)
+            && (hasBegun || context.Clock.Now - newest.Ended < MaxAge))
+            return [new(FactName, $"{newest.Repository}/{newest.Snapshot}, taken when this upgrade began")];
 
         try
         {
             await snapshots.EnsureAsync(progress, cancellation);
-            var taken = await snapshots.TakeOrAdoptAsync(why, progress, cancellation);
-            var features = cluster.Kibana is null ? "" : await FeaturesAsync(taken, cancellation);
-            return [new(Fact, $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {taken.Shards} shards{features}")];
+            var taken = await snapshots.TakeOrAdoptAsync(snapshotReason, progress, cancellation);
+            var features = cluster.Kibana is null ? "" : await KibanaStateNoteAsync(taken, cancellation);
+            return [new(FactName, $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {taken.Shards} shards{features}")];
         }
-        catch (StageException none)
+        catch (StageException failure)
         {
             throw new StageException(
-                $"The upgrade from {string.Join(" and ", running)} to {wanted} was refused: it can only be reverted with a snapshot, "
-                    + $"and no snapshot could be taken. {none.Message}",
-                $"{none.Remedy}; or upgrade without being able to revert: "
+                $"The upgrade from {string.Join(" and ", runningVersions)} to {targetVersion} was refused: "
+                    + $"it can only be reverted with a snapshot, "
+                    + $"and no snapshot could be taken. {failure.Message}",
+                $"{failure.Remedy}; or upgrade without being able to revert: "
                     + Advice.Rerun.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade),
-                none);
+                failure);
         }
     }
 
@@ -63,7 +66,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
     /// Reports whether the snapshot contains Kibana's feature state, which is needed to revert Kibana's migration. A snapshot of the global
     /// state includes all feature states.
     /// </summary>
-    private async Task<string> FeaturesAsync(SnapshotInfo taken, CancellationToken cancellation)
+    private async Task<string> KibanaStateNoteAsync(SnapshotInfo taken, CancellationToken cancellation)
     {
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var content = (await client.SnapshotContentsAsync(taken.Repository, taken.Snapshot, cancellation)).Single();

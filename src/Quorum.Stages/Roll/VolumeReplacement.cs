@@ -87,8 +87,8 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     /// <summary>Terminates the slot's instance, because a running instance never switches to another volume.</summary>
     private async Task TerminateInstanceAsync()
     {
-        var port = new DisconnectedInstances(run.Context).Wrap(cluster.Site.Instances);
-        var instances = await port.ReadAsync(cluster.PresentGoal, run.Cancellation);
-        foreach (var instance in instances.Slots[slot]) await port.TerminateAsync(instance.Id, run.Cancellation);
+        var instancePort = new DisconnectedInstances(run.Context).Wrap(cluster.Site.Instances);
+        var instances = await instancePort.ReadAsync(cluster.PresentGoal, run.Cancellation);
+        foreach (var instance in instances.Slots[slot]) await instancePort.TerminateAsync(instance.Id, run.Cancellation);
     }
 }

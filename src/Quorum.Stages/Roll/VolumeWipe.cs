@@ -49,25 +49,26 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
     {
         Remedy checkSlot = $"check the slot with {Advice.Status}";
         var slotDefinition = await _cluster.DefinitionAsync(revision, cancellation);
-        if (slotDefinition is null) throw Failed($"task definition {revision} does not exist any more", checkSlot);
+        if (slotDefinition is null) throw WipeError($"task definition {revision} does not exist any more", checkSlot);
 
         var request = WipeDefinition(clusterName, slot, slotDefinition);
-        var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(request, cancellation);
+        var wipeRevision = await new TaskDefinitions(ecs, _cluster).RegisterAsync(request, cancellation);
 
         var instances = await _cluster.InstancesAsync(cancellation);
         var targets = instances
             .Where(each => each.Ec2InstanceId == instance && each.Status == "ACTIVE")
             .Select(each => each.ContainerInstanceArn);
         var tasks = new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" };
-        var results = await tasks.RunAsync(wipe, targets, TimeLimit, cancellation);
+        var results = await tasks.RunAsync(wipeRevision, targets, TimeLimit, cancellation);
 
-        if (results is not [var result]) throw Failed($"instance {instance} is gone", $"when the slot has a new instance: {Advice.Rerun}");
+        if (results is not [var result])
+            throw WipeError($"instance {instance} is gone", $"when the slot has a new instance: {Advice.Rerun}");
         if (result.End != InstanceTaskEnd.Done)
-            throw Failed(
+            throw WipeError(
                 result.Reason,
                 $"check that the slot's own volume is attached to {instance} and that no container uses it, then {Advice.Rerun}");
 
-        StageException Failed(string why, Remedy remedy) =>
+        StageException WipeError(string why, Remedy remedy) =>
             new($"The volume of {slot} could not be emptied: {why}. The slot stays stopped.", remedy);
     }
 

@@ -5,7 +5,7 @@ using Quorum.Snapshots;
 namespace Quorum.Roll;
 
 /// <summary>Decides whether a slot's volume may be emptied, and what the slot runs afterwards.</summary>
-internal sealed record WipeDecision(Goal Present, int Slot)
+internal sealed record WipeDecision(Goal CurrentGoal, int Slot)
 {
     /// <param name="joinedClusterUuid">The cluster that the slot's node reports it has joined, or null if it has joined none.</param>
     /// <exception cref="StageException">The volume must not be emptied.</exception>
@@ -26,8 +26,8 @@ internal sealed record WipeDecision(Goal Present, int Slot)
     /// <inheritdoc cref="RequireSafe"/>
     public void RequireNotAMember(Observation observed, string? joinedClusterUuid)
     {
-        var isListed = IsOurCluster(observed) && observed.Cluster.Joined.Contains(Slot);
-        if (isListed || (joinedClusterUuid is not null && joinedClusterUuid == observed.Bootstrapped))
+        var hasJoined = IsOurCluster(observed) && observed.Cluster.Joined.Contains(Slot);
+        if (hasJoined || (joinedClusterUuid is not null && joinedClusterUuid == observed.Bootstrapped))
             throw Refusal("it is a working member of the cluster", CheckStatusAdvice);
     }
 
@@ -40,8 +40,10 @@ internal sealed record WipeDecision(Goal Present, int Slot)
         if (cluster.Unread is not null) return $"it may hold a shard's only copy, and the cluster could not be queried: {cluster.Unread}";
         if (!IsOurCluster(observed)) return "the nodes that respond do not belong to the deployed cluster";
 
-        var onlyHere = cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(Slot))).ToList();
-        return onlyHere.Count == 0 ? null : $"it may hold the only copy of {RestoreSelection.Listed(onlyHere.Select(shard => $"{shard}"))}";
+        var soleCopyShards = cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(Slot))).ToList();
+        return soleCopyShards.Count == 0
+            ? null
+            : $"it may hold the only copy of {RestoreSelection.Listed(soleCopyShards.Select(shard => $"{shard}"))}";
     }
 
     private static Remedy CheckStatusAdvice => $"check the slots with {Advice.Status}";
@@ -57,16 +59,16 @@ internal sealed record WipeDecision(Goal Present, int Slot)
     public Goal GoalOf(Observation observed, RollRecord? record)
     {
         var next = NextRevision(observed, record);
-        var slots = Present.Slots.Select((slot, index) => index == Slot
+        var slots = CurrentGoal.Slots.Select((slot, index) => index == Slot
             ? slot with { Target = next.TaskDefinition, Version = next.Version }
             : slot with { Version = observed.Ecs.Slots[index].Version });
 
         // Slots that have no service yet are left out, because Deploy starts them.
-        return new Goal(Present.ClusterName, slots.Where((_, index) => observed.Ecs.Slots[index].Exists));
+        return new Goal(CurrentGoal.ClusterName, slots.Where((_, index) => observed.Ecs.Slots[index].Exists));
     }
 
     public StageException Refusal(string why, Remedy remedy) =>
-        new($"{Present.Slots[Slot].Name} was not wiped: {why}.", remedy);
+        new($"{CurrentGoal.Slots[Slot].Name} was not wiped: {why}.", remedy);
 
     private PreviousRevision NextRevision(Observation observed, RollRecord? record)
     {

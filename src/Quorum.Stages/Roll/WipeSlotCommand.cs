@@ -54,10 +54,10 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         run.Results.Store(rolled);
 
         var version = $"{SlotIn(goal).Version}";
-        var configured = run.Settings.ElasticsearchVersion;
+        var configuredVersion = run.Settings.ElasticsearchVersion;
         Remedy remedy = $"if a roll has halted, resume it with {Advice.Deploy}";
-        if (version != configured)
-            remedy = $"the profile specifies another version than the slot runs, so the next Deploy retries version {configured}: "
+        if (version != configuredVersion)
+            remedy = $"the profile specifies another version than the slot runs, so the next Deploy retries version {configuredVersion}: "
                 + $"if that version failed on this slot, fix the cause first, "
                 + $"or configure version {version}";
 
@@ -73,7 +73,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         if (NewVolume) return await Replacement(run, cluster).PreviewAsync(Name);
 
         var currentGoal = cluster.PresentGoal;
-        var slot = IndexIn(currentGoal);
+        var slot = SlotIndexIn(currentGoal);
 
         var observed = await RequireSafeAsync(cluster, slot, run.Cancellation);
         var record = await cluster.Site.Store.ReadRecordAsync(currentGoal, run.Cancellation);
@@ -89,7 +89,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     private async Task<(Goal Goal, bool IsEmptied)> WipeAsync(CommandRun run, ProvisionedCluster cluster)
     {
         var currentGoal = cluster.PresentGoal;
-        var slot = IndexIn(currentGoal);
+        var slot = SlotIndexIn(currentGoal);
         var record = await cluster.Site.Store.ReadRecordAsync(currentGoal, run.Cancellation);
 
         var goal = await GoalIfJoinedAsync(run, cluster, slot);
@@ -149,8 +149,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         // ECS may not yet list a task that it has only just started.
         await run.Context.Clock.Delay(policy.StaleReadWindow, run.Cancellation);
 
-        var limit = policy.StopTimeout + policy.StopGrace;
-        var wait = new Wait($"the task of {SlotToWipe} to stop", limit, policy.Poll.Longest, run.Context.Clock);
+        var stopTimeout = policy.StopTimeout + policy.StopGrace;
+        var wait = new Wait($"the task of {SlotToWipe} to stop", stopTimeout, policy.Poll.Longest, run.Context.Clock);
         if (await wait.UntilAsync(IsIdleAsync, run.Cancellation)) return;
 
         var decision = new WipeDecision(currentGoal, slot);
@@ -178,9 +178,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     }
 
     private VolumeReplacement Replacement(CommandRun run, ProvisionedCluster cluster) =>
-        new(run, cluster, IndexIn(cluster.PresentGoal), isConfirmed: run.Settings.Consent.Confirms(Confirm));
+        new(run, cluster, SlotIndexIn(cluster.PresentGoal), isConfirmed: run.Settings.Consent.Confirms(Confirm));
 
-    private int IndexIn(Goal goal)
+    private int SlotIndexIn(Goal goal)
     {
         var index = goal.Slots.Select(slot => slot.Name).ToList().IndexOf(SlotToWipe ?? "");
         if (index >= 0) return index;

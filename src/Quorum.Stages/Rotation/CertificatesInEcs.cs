@@ -17,7 +17,7 @@ internal sealed class CertificatesInEcs(ProvisionedCluster cluster)
     {
         cluster.Context.Facts.Discard();
         var ecs = cluster.Context.EcsCluster;
-        var services = await cluster.Site.CurrentAsync(cancellation);
+        var services = await cluster.Site.CurrentRevisionsAsync(cancellation);
         var tasks = await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
         var running = tasks.Where(task => task.LastStatus != "STOPPED").ToLookup(task => task.Group, task => task.TaskDefinitionArn);
 

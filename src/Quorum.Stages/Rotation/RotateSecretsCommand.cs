@@ -30,7 +30,7 @@ internal sealed record RotateSecretsCommand : Command
     /// Returns true: a failed rotation must always be finished later, because an automatic rollback reverts neither the new passwords nor
     /// the new CA.
     /// </summary>
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(true);
+    public override Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) => Task.FromResult(true);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -53,7 +53,7 @@ internal sealed record RotateSecretsCommand : Command
         if (goal.AreCertificatesRotated(state)) return await FinishAfterLastRollAsync(run, cluster, users) with { Started = started };
 
         var hasNewPasswords = goal.ArePasswordsRotated(state);
-        var rotated = hasNewPasswords
+        var rotatedUsers = hasNewPasswords
             ? Words.List([.. activeUsers, LoginReader.Superuser])
             : await RotatePasswordsAsync(run, cluster, users, activatedUsers: [.. activeUsers.Except(goal.FormerUsers)]);
 
@@ -63,7 +63,9 @@ internal sealed record RotateSecretsCommand : Command
         // those users time to finish.
         await RevokeOldCredentialsAsync(run, cluster, users);
 
-        var outcome = validUntil is null ? WaitingForClientsOutcome(rotated, cluster) : FinishedOutcome(rotated, validUntil.Value);
+        var outcome = validUntil is null
+            ? WaitingForClientsOutcome(rotatedUsers, cluster)
+            : FinishedOutcome(rotatedUsers, validUntil.Value);
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys are unchanged");
         if (hasNewPasswords) outcome = outcome.Warn(EarlierPasswordsWarning);
         if (validUntil is not null) outcome = WithClientRestartAdvice(outcome, run);
@@ -109,9 +111,9 @@ internal sealed record RotateSecretsCommand : Command
         if (cluster.Kibana is { } kibana && activatedUsers is []) await kibana.AddTokenAsync(run.Cancellation);
 
         run.Progress.Report(new("passwords", "rotating"));
-        var rotated = Words.List(await users.RotateAsync(activatedUsers, run.Cancellation));
-        run.Progress.Report(new("passwords", "rotated", Detail: rotated));
-        return rotated;
+        var rotatedUsers = Words.List(await users.RotateAsync(activatedUsers, run.Cancellation));
+        run.Progress.Report(new("passwords", "rotated", Detail: rotatedUsers));
+        return rotatedUsers;
     }
 
     private static async Task RevokeOldCredentialsAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
@@ -141,7 +143,7 @@ internal sealed record RotateSecretsCommand : Command
             + $"so that they load the new CA from the SSM parameter ca-certificate");
 
     /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
-    private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
+    private static async Task<(DateTimeOffset? ValidUntil, RolledCluster LastRoll)> RotateCertificatesAsync(
         CommandRun run, ProvisionedCluster cluster, PushedImage image, string version)
     {
         var lastRoll = new RolledCluster(Report: null, Before: null, Proof: null);
@@ -150,7 +152,7 @@ internal sealed record RotateSecretsCommand : Command
             secrets.Store, secrets.Names, cluster.Infra, secrets.Material, RollAsync, run.Context.Clock)
         {
             ClientsRestarted = run.Settings.ClientsRestarted,
-            SlotsBehind = new CertificatesInEcs(cluster).OutdatedSlotsAsync,
+            FindOutdatedSlots = new CertificatesInEcs(cluster).OutdatedSlotsAsync,
         };
 
         var validUntil = await rotation.RunAsync(run.Cancellation);
@@ -173,17 +175,20 @@ internal sealed record RotateSecretsCommand : Command
         }
     }
 
-    private StageOutcome FinishedOutcome(string rotated, DateTimeOffset validUntil) => StageOutcome.Changed(
+    private StageOutcome FinishedOutcome(string rotatedUsers, DateTimeOffset validUntil) => StageOutcome.Changed(
         Name,
-        $"new passwords for {rotated}; new certificates valid until {validUntil:yyyy-MM-dd}",
-        ("Passwords", $"changed for the users {rotated}"),
+        $"new passwords for {rotatedUsers}; new certificates valid until {validUntil:yyyy-MM-dd}",
+        ("Passwords", $"changed for the users {rotatedUsers}"),
         ("Rescue login", "the emergency superuser has a new password on every node"),
         ("Certificates", $"issued by a new CA, valid until {validUntil:yyyy-MM-dd}"),
         ("Former CA", "no node trusts it"),
         ("Rolls", "the nodes restarted three times: to trust both CAs, to install new certificates, and to trust only the new CA"));
 
-    private StageOutcome WaitingForClientsOutcome(string rotated, ProvisionedCluster cluster) => StageOutcome
-        .Changed(Name, $"new passwords for {rotated}; the new CA is published in SSM", ("Passwords", $"changed for the users {rotated}"))
+    private StageOutcome WaitingForClientsOutcome(string rotatedUsers, ProvisionedCluster cluster) => StageOutcome
+        .Changed(
+            Name,
+            $"new passwords for {rotatedUsers}; the new CA is published in SSM",
+            ("Passwords", $"changed for the users {rotatedUsers}"))
         .Warn("the nodes' certificates are not renewed yet: running applications trust only the old CA")
         .Warn($"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
         .Warn($"clients that pin the CA's fingerprint will stop working when you finish the rotation; "

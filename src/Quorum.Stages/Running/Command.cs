@@ -40,39 +40,39 @@ internal abstract record Command
     /// True if the command may use responses that were cached earlier in the run. Commands that stop or delete something always read fresh
     /// data. Commands that keep a port open also read fresh data, because another run may replace the task that they connect to.
     /// </summary>
-    public virtual bool SharesFacts => !StopsNodes && !RunsUntilInterrupted;
+    public virtual bool UsesFactCache => !StopsNodes && !RunsUntilInterrupted;
 
     /// <summary>
     /// True if <c>--allow</c> can override this command's safety checks. The last such command of a run reports any <c>--allow</c> values
     /// that were not needed.
     /// </summary>
-    public virtual bool TakesAllow => DeploysAs is nameof(Advice.ProvisionInfra) or "RollService";
+    public virtual bool AcceptsAllowOption => DeployTarget is nameof(Advice.ProvisionInfra) or "RollService";
 
     /// <summary>True if the runner records this command as work in progress until it finishes.</summary>
     public virtual bool IsRecorded => HoldsLock;
 
     /// <summary>The command that finishes this one after an interruption. Its options must hold no secret.</summary>
-    public virtual Advice Finish => CommandOptions.Of(this);
+    public virtual Advice ResumeCommand => CommandOptions.Of(this);
 
     /// <summary>
     /// For a deployment stage, the build target that runs all stages up to and including this one, such as <c>RollService</c>. Null for
     /// other commands. The stages of one deployment share one entry in the list of unfinished commands.
     /// </summary>
-    public virtual string? DeploysAs => null;
+    public virtual string? DeployTarget => null;
 
     /// <summary>Decides how this command handles work that an earlier run left unfinished.</summary>
     public virtual Task<WorkHandling> HandleUnfinishedWorkAsync(CommandRun run, WorkRecord earlier) =>
-        Task.FromResult(UnfinishedWorkRules.HandlingOf(Finish, earlier));
+        Task.FromResult(UnfinishedWorkRules.HandlingOf(ResumeCommand, earlier));
 
     /// <summary>
     /// Returns true if this failure leaves unfinished work. The runner only calls this method if the cluster may have changed and the
     /// command was neither interrupted nor disconnected.
     /// </summary>
-    public virtual Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+    public virtual Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) =>
         Task.FromResult(failure is not RollEndedException { IsRolledBack: true });
 
     /// <summary>Returns true if this command still runs after an earlier command of the same run has failed.</summary>
-    public virtual bool RunsAfter(Exception failure) => false;
+    public virtual bool RunsAfterFailure(Exception failure) => false;
 
     /// <summary>Validates the options before the first target runs, without calling AWS or the cluster.</summary>
     /// <exception cref="InputException">An option is invalid. The exception lists all problems.</exception>

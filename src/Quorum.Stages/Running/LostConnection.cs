@@ -21,13 +21,13 @@ public static class LostConnection
         ArgumentNullException.ThrowIfNull(settings);
         return error switch
         {
-            _ when CaBundle.Explain(error) is { } untrusted => untrusted,
-            _ when settings.Cloud == CloudKind.Aws && MissingAccess.ExplainAwsError(error) is { } noLogin => noLogin,
+            _ when CaBundle.Explain(error) is { } certificateError => certificateError,
+            _ when settings.Cloud == CloudKind.Aws && MissingAccess.ExplainAwsError(error) is { } credentialsError => credentialsError,
             StageException => error,
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(
                 $"The Pulumi program in infra/ failed: {error.GetBaseException().Message}", $"fix the program, then {Advice.Rerun}", error),
-            RefusedPortException => Refused(error),
+            RefusedPortException => AwsRefusalError(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
                 $"Elasticsearch refuses Quorum's own password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
             ElasticsearchException { Type: ElasticsearchException.TypePartial } =>
@@ -50,14 +50,14 @@ public static class LostConnection
                 error),
             ElasticsearchException =>
                 new StageException($"Elasticsearch refused a call: {error.Message}", Advice.Status, error),
-            AmazonServiceException answer when !AwsFailures.IsTransient(answer) => Refused(error),
+            AmazonServiceException awsError when !AwsFailures.IsTransient(awsError) => AwsRefusalError(error),
             TransientPortException or AmazonServiceException or AmazonClientException or HttpRequestException or TimeoutException =>
                 new StageException($"The connection was lost: {error.Message}", RemedyFor(settings), error),
             _ => error,
         };
     }
 
-    private static StageException Refused(Exception error) =>
+    private static StageException AwsRefusalError(Exception error) =>
         new(
             $"AWS refused a call: {error.Message}",
             $"if a permission or quota is missing, find it with {Advice.Verify}; then {Advice.Rerun}",

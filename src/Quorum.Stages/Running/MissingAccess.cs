@@ -10,7 +10,7 @@ public static class MissingAccess
 {
     private static readonly string[] ExpiredTokenCodes = ["ExpiredToken", "ExpiredTokenException"];
 
-    private static bool IsCiJob => Invocation.Current is { IsJob: true };
+    private static bool IsCiJob => Invocation.Current is { IsGitHubJob: true };
 
     public static StageException ToFile(UnauthorizedAccessException denied)
     {
@@ -71,6 +71,6 @@ public static class MissingAccess
 
     private static Remedy LoginRemedy() =>
         $"log in with {ShellCommand.Of("aws sso login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n"
-        + $"{NoCredentialsException.Export}\n"
+        + $"{NoCredentialsException.ExportAdvice}\n"
         + $"then: {Advice.Rerun}";
 }

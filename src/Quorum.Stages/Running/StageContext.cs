@@ -15,7 +15,7 @@ namespace Quorum.Pipeline;
 /// <summary>The settings and clients that all commands of a run share. Command results are not stored here.</summary>
 public sealed partial class StageContext(QuorumSettings settings, IClock clock) : IDisposable
 {
-    private readonly ConcurrentDictionary<Type, object> _parts = [];
+    private readonly ConcurrentDictionary<Type, object> _singletons = [];
     private bool _areSettingsResolved;
     private SessionTunnels? _tunnels;
 
@@ -54,7 +54,7 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     /// </summary>
     internal HashSet<string> ListedRemovals { get; } = [];
 
-    internal WorkStore UnderWay => new(Aws.Ssm, Settings.ParameterPath);
+    internal WorkStore UnfinishedWorkStore => new(Aws.Ssm, Settings.ParameterPath);
 
     internal EcsClusterReader EcsCluster => new(Aws.Ecs, Settings.EcsClusterName);
 
@@ -68,16 +68,16 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     /// Returns the run's single instance of a type, and creates it on first use. Features can thus keep per-run state without this class
     /// depending on them.
     /// </summary>
-    internal T Part<T>(Func<T> create) where T : class => (T)_parts.GetOrAdd(typeof(T), _ => create());
+    internal T GetOrCreate<T>(Func<T> create) where T : class => (T)_singletons.GetOrAdd(typeof(T), _ => create());
 
-    internal void Forget<T>() => _parts.TryRemove(typeof(T), out _);
+    internal void RemoveSingleton<T>() => _singletons.TryRemove(typeof(T), out _);
 
     /// <summary>
     /// Connects to this checkout's embedded AWS, and replaces it if it is outdated. Then adds the values that it reports, such as the base
     /// image, to <see cref="Settings"/>.
     /// </summary>
     /// <returns>True if the embedded AWS was replaced.</returns>
-    internal async Task<bool> ReachLocalCloudAsync(CancellationToken cancellation)
+    internal async Task<bool> ConnectToLocalCloudAsync(CancellationToken cancellation)
     {
         var process = new LocalCloudProcess(Settings, Clock);
         var running = await process.FindAsync(cancellation)
@@ -88,7 +88,7 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
             (running, hasRestarted) = await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation);
         HasRestartedLocalCloud |= hasRestarted;
 
-        Resolve(running);
+        ResolveSettingsFrom(running);
         return hasRestarted;
     }
 
@@ -113,10 +113,10 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
         if (Settings.Cloud != CloudKind.Local || _areSettingsResolved) return;
 
         var running = await FindLocalCloudAsync(cancellation);
-        if (running is not null) Resolve(running);
+        if (running is not null) ResolveSettingsFrom(running);
     }
 
-    private void Resolve(LocalCloudHealth running)
+    private void ResolveSettingsFrom(LocalCloudHealth running)
     {
         if (!_areSettingsResolved) Settings = ResolvedSettings.Of(Settings, running);
         _areSettingsResolved = true;
@@ -130,7 +130,7 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
 
     private async Task<MissingInstance> WhyNoBastionAsync(string group, CancellationToken cancellation)
     {
-        using var autoScaling = Aws.Signed(ScalingActivities.Service);
+        using var autoScaling = Aws.SigningClient(ScalingActivities.Service);
         return await MissingInstance.ReadAsync(autoScaling, "the bastion", group, cancellation);
     }
 }

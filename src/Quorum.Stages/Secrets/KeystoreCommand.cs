@@ -146,7 +146,7 @@ internal sealed partial record KeystoreCommand(
         _ => null,
     };
 
-    private string ParameterIn(SecretNames names) => $"{names.Path}/{Kind.Keystore}/{KeystoreSetting}";
+    private string ParameterIn(SecretNames names) => $"{names.Path}/{Kind.KeystorePath}/{KeystoreSetting}";
 
     private string? SettingError()
     {

@@ -12,7 +12,7 @@ internal static class KeystoreListing
     public static async Task<StageOutcome> ShowAsync(string stage, ImageKind kind, CommandRun run)
     {
         var secrets = (await run.ClusterAsync()).Secrets;
-        var path = $"{secrets.Names.Path}/{kind.Keystore}";
+        var path = $"{secrets.Names.Path}/{kind.KeystorePath}";
         var all = await secrets.Store.ListAsync(path, run.Cancellation);
         var remaining = await new KeystoreRemovals(secrets.Store, secrets.Names).RemainingVersionsAsync(path, run.Cancellation);
 

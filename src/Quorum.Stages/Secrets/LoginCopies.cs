@@ -32,7 +32,7 @@ internal static class LoginCopies
     public static async Task<IReadOnlyList<string>> LoginsBeingChangedAsync(
         StageContext context, CancellationToken cancellation)
     {
-        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation)) ?? [];
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnfinishedWorkStore.ReadAsync(cancellation)) ?? [];
         return [.. unfinishedWork.Select(work => work.ValueOf($"--{work.Command}-name".ToLowerInvariant())).OfType<string>()];
     }
 
@@ -41,7 +41,7 @@ internal static class LoginCopies
         var existing = lost.Existing;
         var store = secrets.Store;
         var names = secrets.Names;
-        foreach (var (account, _) in FindRecoverable(names, existing, lost.HalfChanged))
+        foreach (var (account, _) in FindRecoverable(names, existing, lost.LoginsBeingChanged))
         {
             var login = await secrets.Logins.CredentialsAsync(account, cancellation);
             if (login is not null)

@@ -26,7 +26,7 @@ internal sealed record LostParameters(
     /// The Elasticsearch accounts that an unfinished command is changing. Their SSM parameters may be missing temporarily, and are not
     /// reported as lost.
     /// </summary>
-    public IReadOnlyList<string> HalfChanged { get; init; } = [];
+    public IReadOnlyList<string> LoginsBeingChanged { get; init; } = [];
 
     /// <exception cref="StageException">The role lacks permission to list the parameters, or AWS does not respond.</exception>
     public static async Task<LostParameters> FindAsync(StageContext context, CancellationToken cancellation)
@@ -53,7 +53,7 @@ internal sealed record LostParameters(
         ];
         return new(names, region, [.. needed.Append(names.TlsState).Except(existing)], [.. lostLogins], containers, existing)
         {
-            HalfChanged = loginsBeingChanged,
+            LoginsBeingChanged = loginsBeingChanged,
         };
     }
 

@@ -17,12 +17,12 @@ internal static class LostTlsState
         var secrets = nodes.SelectMany(container => container.Secrets).ToList();
         var generations = secrets
             .Where(IsCertificate)
-            .Select(secret => Number(LostParameters.NameOf(secret).Split('/')[^3]))
+            .Select(secret => ParseInt(LostParameters.NameOf(secret).Split('/')[^3]))
             .ToList();
         var trustGenerations = nodes
             .SelectMany(container => container.Environment ?? [])
             .Where(variable => variable.Name == "QUORUM_TLS_TRUST")
-            .Select(variable => Number(variable.Value.Split('-')[0]));
+            .Select(variable => ParseInt(variable.Value.Split('-')[0]));
         var https = secrets.Find(secret => secret.Name == "QUORUM_HTTPS_CERT");
 
         var newest = generations.Max();
@@ -43,5 +43,5 @@ internal static class LostTlsState
 
     private static bool IsCertificate(Secret secret) => secret.Name == TaskSecrets.CertificateVariable;
 
-    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+    private static int ParseInt(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 }

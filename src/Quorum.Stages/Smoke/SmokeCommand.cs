@@ -25,7 +25,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// The command to run after an interrupted smoke test. It enables the write probe, because only the probe deletes leftover test
     /// indices.
     /// </summary>
-    public override Advice Finish => Advice.To("Smoke").With("--write-probe", "true");
+    public override Advice ResumeCommand => Advice.To("Smoke").With("--write-probe", "true");
 
     /// <summary>
     /// True if the test is part of a deployment. It then compares the cluster with this checkout, and skips the capacity forecast and the
@@ -47,29 +47,29 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// Returns false: a failed smoke test leaves no unfinished work. The test index is already deleted, and each failed check prints its
     /// own advice.
     /// </summary>
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+    public override Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     /// <exception cref="StageException">A check has failed. The exception carries the <see cref="SmokeResult"/>.</exception>
     public override Task<StageOutcome> RunAsync(CommandRun run) => TestAndReportAsync(run, WriteProbe);
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, writes: false);
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, allowsWrites: false);
 
     /// <summary>Returns the digest of the image that must be running, or null if any image is accepted.</summary>
     protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.RolledBack?.Image ?? run.Results.Pushed)?.Digest;
 
     /// <summary>Returns an earlier result to compare with, or null.</summary>
-    protected virtual SmokeResult? Earlier() => ReadResult(Root, Since);
+    protected virtual SmokeResult? EarlierResult() => ReadResult(Root, Since);
 
-    private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool writes)
+    private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool allowsWrites)
     {
         var cluster = TestsTheCheckout ? await run.ClusterAsync() : await run.AnnounceDeployedClusterAsync();
-        var earlier = Earlier();
+        var earlier = EarlierResult();
         try
         {
             var expectedVersion = run.Results.RolledBack?.Version ?? run.Settings.ElasticsearchVersion;
-            if (TestsTheCheckout) return await TestAsync(run, cluster, expectedVersion, earlier, writes);
+            if (TestsTheCheckout) return await TestAsync(run, cluster, expectedVersion, earlier, allowsWrites);
 
-            var standalone = new StandaloneSmokeTest(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
+            var standalone = new StandaloneSmokeTest(run, (deployed, version) => TestAsync(run, deployed, version, earlier, allowsWrites));
             return await standalone.RunAsync(cluster);
         }
         finally
@@ -81,18 +81,18 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     }
 
     private async Task<StageOutcome> TestAsync(
-        CommandRun run, ProvisionedCluster cluster, string version, SmokeResult? earlier, bool writes)
+        CommandRun run, ProvisionedCluster cluster, string version, SmokeResult? earlier, bool allowsWrites)
     {
         var digest = ExpectedDigest(run);
         var (client, expected) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
-        var writer = writes && run.Settings.WriteProbe
+        var writer = allowsWrites && run.Settings.WriteProbe
             ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, run.Cancellation), client.Nodes)
             : null;
 
         var stage = new SmokeStage(client, run.Context.Clock, writer)
         {
             LooksOnce = LeavingSlots.IsRemovalPending(cluster.Infra),
-            SkipsProbeForDryRun = WriteProbe && !writes,
+            SkipsProbeForDryRun = WriteProbe && !allowsWrites,
         };
         var testTask = stage.TestAsync(expected with { Version = version }, RefreshExpectationAsync, run.Progress, run.Cancellation);
 

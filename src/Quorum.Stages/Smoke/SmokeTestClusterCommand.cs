@@ -10,12 +10,12 @@ internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool 
     public static StageOutcome Preview { get; } =
         StageOutcome.Planned("SmokeTestCluster", "would test the cluster after the roll; to test it now, run Smoke");
 
-    public override string DeploysAs => Advice.Deploy.Target;
+    public override string DeployTarget => Advice.Deploy.Target;
 
     protected override bool TestsTheCheckout => true;
 
     /// <summary>Returns true if a step after the roll failed. The roll has changed the cluster, so the test must still run.</summary>
-    public override bool RunsAfter(Exception failure) => failure is AfterRollException;
+    public override bool RunsAfterFailure(Exception failure) => failure is AfterRollException;
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview);
 }

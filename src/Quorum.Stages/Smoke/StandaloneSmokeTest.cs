@@ -26,7 +26,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     /// When the test first waited for another run. One timeout covers all waits, so that a queue of deployments cannot delay the test
     /// forever.
     /// </summary>
-    private DateTimeOffset? _waitsSince;
+    private DateTimeOffset? _waitStartedAt;
 
     public async Task<StageOutcome> RunAsync(ProvisionedCluster cluster)
     {
@@ -50,7 +50,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         await WaitForOtherRunAsync(holder);
 
         // Discard the cached description of the cluster, because the run that this test waited for may have deployed changes.
-        run.Results.Found = null;
+        run.Results.ExistingCluster = null;
         return await RunAsync(await run.AnnounceDeployedClusterAsync());
     }
 
@@ -73,8 +73,8 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     private KeyValuePair<string, string>[] DeployedFacts() => run.Results.Of<DeployedStatus>() switch
     {
         null => [],
-        { Rollback: { } rollback, Text: var text } => [new(DeployedStatus.Fact, text), new(StageOutcome.Warning, rollback)],
-        var status => [new(DeployedStatus.Fact, status.Text)],
+        { Rollback: { } rollback, Text: var text } => [new(DeployedStatus.FactLabel, text), new(StageOutcome.Warning, rollback)],
+        var status => [new(DeployedStatus.FactLabel, status.Text)],
     };
 
     private async Task<KeyValuePair<string, string>[]> ReadCapacityAndDriftAsync(ProvisionedCluster cluster)
@@ -102,8 +102,8 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     private async Task WaitForOtherRunAsync(string holder)
     {
         run.Output.Say($"The smoke test failed, but {holder} is changing the cluster. Quorum waits for that run, and then tests again.");
-        _waitsSince ??= run.Context.Clock.Now;
-        var timeLeft = OtherRun.WaitTimeout - (run.Context.Clock.Now - _waitsSince.Value);
+        _waitStartedAt ??= run.Context.Clock.Now;
+        var timeLeft = OtherRun.WaitTimeout - (run.Context.Clock.Now - _waitStartedAt.Value);
         if (timeLeft > TimeSpan.Zero && await _otherRun.AwaitEndAsync(holder, timeLeft, run.Cancellation)) return;
 
         run.Results.LockedMessage = $"The smoke test has no result, because {holder} is changing the cluster.";

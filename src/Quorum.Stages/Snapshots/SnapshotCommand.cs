@@ -17,7 +17,7 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
     public override Effect Effect => SnapshotList ? Effect.Reads : Effect.ChangesCluster;
 
     /// <summary>Returns false, because a failed snapshot does not change the cluster.</summary>
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+    public override Task<bool> LeavesUnfinishedWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

@@ -31,8 +31,8 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     {
         var (minute, hour) = IsBackupRepository ? (10, 2) : (5, 1);
         var interval = Schedule.Period;
-        var frequent = interval.TotalHours < 1 ? $"0 {minute}/{interval.Minutes} * * * ?" : $"0 {minute} 0/{interval.Hours} * * ?";
-        if (!Schedule.IsNightly) yield return Policy("frequent", frequent, FrequentRetentionDays);
+        var frequentCron = interval.TotalHours < 1 ? $"0 {minute}/{interval.Minutes} * * * ?" : $"0 {minute} 0/{interval.Hours} * * ?";
+        if (!Schedule.IsNightly) yield return Policy("frequent", frequentCron, FrequentRetentionDays);
 
         yield return Policy("nightly", $"0 30 {hour} * * ?", Math.Min(Schedule.Days, MaxNightlyDays)) with
         {

@@ -15,7 +15,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
     /// <summary>
     /// The value that a user types, as in <c>--restore-from backup</c>, to select this cluster's snapshots in the backup bucket.
     /// </summary>
-    private const string Backup = "backup";
+    private const string BackupKeyword = "backup";
 
     private QuorumSettings Settings => run.Settings;
 
@@ -28,14 +28,14 @@ internal sealed class SourceFinder(CommandRun run, string option)
         var source = new RestoreSource(from, Settings, option);
         if (source.BucketWithoutRegion is not { } name) return source;
 
-        using var s3 = run.Context.Aws.Signed("s3");
+        using var s3 = run.Context.Aws.SigningClient("s3");
         var region = await ForeignBucket.RegionOfAsync(s3, name, run.Cancellation);
         return region is null || region == Settings.Region ? source : source.WithRegion(region);
     }
 
     private string? ClusterNameFrom(string from, BackupBucket bucket)
     {
-        if (from == Backup) return Settings.ClusterName;
+        if (from == BackupKeyword) return Settings.ClusterName;
 
         var location = SnapshotLocation.Parse(from);
         var isClusterFolder = location is { Folder: not "" } && location.Name == bucket.Name && !location.Folder.Contains('/');
@@ -59,7 +59,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
         var ownFolder = BackupBucket.KeyPrefix(Settings.ClusterName, Settings.AccountId, Settings.Region) + uuid;
         var lines = folders.Select(folder => $"{Environment.NewLine}  {folder.Key}: last written {Durations.Day(folder.Value)}"
             + (IsOwn(folder.Key) ? ", by this cluster" : ""));
-        var choices = folders.OrderBy(folder => IsOwn(folder.Key)).Select(folder => Choice(folder.Key));
+        var choices = folders.OrderBy(folder => IsOwn(folder.Key)).Select(folder => RemedyForFolder(folder.Key));
         throw new StageException(
             $"Nothing was changed: {bucket.Name} has the backups of {folders.Count} clusters named {cluster}, "
                 + $"and you must choose one:{string.Concat(lines)}",
@@ -69,7 +69,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
 
         string SourceOf(string folder) => $"{bucket.Name}/{folder}/@{bucket.Region}";
 
-        Remedy Choice(string folder) =>
+        Remedy RemedyForFolder(string folder) =>
             $"use {(IsOwn(folder) ? "this cluster's own" : "another cluster's")} backup: {Advice.Rerun.With(option, SourceOf(folder))}";
     }
 

@@ -15,7 +15,7 @@ namespace Quorum.Stack;
 internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Func<string, bool> isAllowed)
 {
     /// <summary>Returns the value of <c>--allow</c> that makes Quorum give up looking for a resource.</summary>
-    public static string Consent(GraphResource resource) => $"forget-{resource.Name}";
+    public static string AllowValueFor(GraphResource resource) => $"forget-{resource.Name}";
 
     /// <summary>
     /// Returns the resources that may exist although the stack lacks them. Pulumi never refreshes a resource that awaits its replacement,
@@ -34,7 +34,7 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
         var toImport = new List<GraphResource>();
         var existing = state.Graph with { Resources = [.. state.Graph.Resources.Where(each => !each.IsPendingReplacement)] };
         var uncertain = new List<(GraphResource Resource, string Why)>();
-        foreach (var resource in CandidatesIn(state).Where(each => !isAllowed(Consent(each))))
+        foreach (var resource in CandidatesIn(state).Where(each => !isAllowed(AllowValueFor(each))))
         {
             var found = await AwsFailures.Explain(
                 "The resources of an interrupted update could not be looked up in AWS",
@@ -45,7 +45,7 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
 
             // AWS allows only one resource with this name. If the stack already has it, the interrupted update cannot have left a
             // duplicate.
-            if (tracked is not null && found.IsAName) continue;
+            if (tracked is not null && found.IsIdDerivedFromInputs) continue;
 
             if (WhyUncertain(found, untracked, tracked) is { } uncertainty) uncertain.Add((resource, uncertainty));
             else if (untracked is [var only]) toImport.Add(resource with { Id = only });
@@ -78,7 +78,8 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
     {
         var lines = uncertain.Select(uncertainty =>
             $"{Environment.NewLine}  {uncertainty.Resource.Name} ({uncertainty.Resource.Type}): {uncertainty.Why}");
-        var forgetCommand = Advice.Rerun.With("--allow", string.Join('+', uncertain.Select(uncertainty => Consent(uncertainty.Resource))));
+        var forgetCommand = Advice.Rerun.With(
+            "--allow", string.Join('+', uncertain.Select(uncertainty => AllowValueFor(uncertainty.Resource))));
         return new(
             "A stack update was interrupted while it was creating these resources, "
                 + $"and Quorum cannot determine what to import into the stack:{string.Concat(lines)}",

@@ -18,7 +18,7 @@ internal sealed class ClusterStack : IDisposable
     /// <summary>How many unfinished Pulumi commands are remembered in SSM. More would not fit into a standard parameter.</summary>
     private const int MaxRecordedRuns = 6;
 
-    private static readonly FactKey Export = new(FactCategory.Stack, nameof(StackState));
+    private static readonly FactKey StateCacheKey = new(FactCategory.Stack, nameof(StackState));
 
     private readonly StackAccess _access;
     private readonly IProgress<StageProgress> _progress;
@@ -49,7 +49,7 @@ internal sealed class ClusterStack : IDisposable
         || RepairNote.ReadFrom(State.Graph) is not null
         || State.WronglySuperseded.Any()
         || Adoption.CandidatesIn(State).Any()
-        || Ownership.UnsettledIn(State, Settings.ClusterName).Any();
+        || Ownership.ImportsNeedingRefresh(State, Settings.ClusterName).Any();
 
     /// <exception cref="WrongStackException">The stack belongs to another cluster, or this cluster has another stack.</exception>
     public static async Task<ClusterStack> OpenAsync(
@@ -74,7 +74,7 @@ internal sealed class ClusterStack : IDisposable
 
     public async Task ReadAsync(CancellationToken cancellation)
     {
-        Facts?.Discard(Export.Equals);
+        Facts?.Discard(StateCacheKey.Equals);
         await ReadCachedAsync(cancellation);
     }
 
@@ -102,11 +102,15 @@ internal sealed class ClusterStack : IDisposable
     /// Records where the Pulumi state may differ from AWS, so that a later run can correct the state. The record is a stack output. It
     /// lists the resources that may have been created, and those that need a refresh.
     /// </summary>
-    public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> stale, CancellationToken cancellation)
+    public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> staleUrns, CancellationToken cancellation)
     {
         await ReadAsync(cancellation);
         var note = RepairNote.ReadOrEmpty(State.Graph);
-        note = note with { Creates = [.. State.PendingCreates, .. creates], Stale = [.. note.Stale, .. State.PendingDeletes, .. stale] };
+        note = note with
+        {
+            Creates = [.. State.PendingCreates, .. creates],
+            Stale = [.. note.Stale, .. State.PendingDeletes, .. staleUrns]
+        };
         await EditStateAsync(new() { Note = note }, cancellation, keepRunRecord: true);
     }
 
@@ -187,7 +191,7 @@ internal sealed class ClusterStack : IDisposable
         }
         finally
         {
-            Facts?.Discard(Export.Equals);
+            Facts?.Discard(StateCacheKey.Equals);
         }
 
         if (keepRunRecord) _record = _record! with { Runs = [thisRun.EndedAt(_access.Clock.Now)] };
@@ -214,7 +218,8 @@ internal sealed class ClusterStack : IDisposable
     }
 
     private async Task ReadCachedAsync(CancellationToken cancellation) =>
-        State = await (Facts?.ReadAsync(Export, () => Engine.ReadAsync(cancellation), cancellation) ?? Engine.ReadAsync(cancellation));
+        State = await (Facts?.ReadAsync(StateCacheKey, () => Engine.ReadAsync(cancellation), cancellation)
+            ?? Engine.ReadAsync(cancellation));
 
     private async Task<StackRecord> ReadRecordAsync(CancellationToken cancellation) =>
         _record ??= await StackRecord.ReadAsync(Clients.Ssm, Settings, cancellation);

@@ -18,7 +18,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     private const string ReadFailedMessage = "The slots' volumes could not be read",
         Permissions = "ec2:DescribeInstances, ec2:DescribeVolumes";
 
-    public static ShellCommand Untag(IEnumerable<string> volumes, string? region) =>
+    public static ShellCommand UntagCommand(IEnumerable<string> volumes, string? region) =>
         ShellCommand.Of($"aws ec2 delete-tags --tags Key={SlotTag} --resources").With(volumes).With("--region", region ?? "REGION");
 
     /// <summary>
@@ -81,27 +81,29 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     private string RemedyFor(Conflict conflict) => conflict switch
     {
         { IsOnlyAnotherAttached: true } =>
-            $"the stack's volume {conflict.Own.VolumeId} is detached, so check in EC2 which instance has {conflict.OtherIds}: "
-            + $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
-            + $"and then delete that unused volume; otherwise untag the duplicate volume: {Untag(conflict.Duplicates, settings.Region)}",
-        { IsOwnUnknown: true } =>
-            $"first check which volume has the slot's latest data, and untag all others. If that is {conflict.Own.VolumeId} (the oldest), "
-            + $"run {Untag(conflict.Duplicates, settings.Region)}",
-        _ => $"untag the duplicate volume: {Untag(conflict.Duplicates, settings.Region)}",
+            $"the stack's volume {conflict.SlotVolume.VolumeId} is detached, so check in EC2 which instance has {conflict.OtherIds}: "
+            + $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.SlotVolume.VolumeId} "
+            + $"and then delete that unused volume; "
+            + $"otherwise untag the duplicate volume: {UntagCommand(conflict.Duplicates, settings.Region)}",
+        { IsSlotVolumeAGuess: true } =>
+            $"first check which volume has the slot's latest data, and untag all others. "
+            + $"If that is {conflict.SlotVolume.VolumeId} (the oldest), "
+            + $"run {UntagCommand(conflict.Duplicates, settings.Region)}",
+        _ => $"untag the duplicate volume: {UntagCommand(conflict.Duplicates, settings.Region)}",
     };
 
-    private sealed record Conflict(string Slot, Volume Own, List<Volume> Others, string? ManagedId)
+    private sealed record Conflict(string Slot, Volume SlotVolume, List<Volume> Others, string? ManagedId)
     {
-        public bool IsOwnUnknown => Own.VolumeId != ManagedId && !Own.IsAttached();
+        public bool IsSlotVolumeAGuess => SlotVolume.VolumeId != ManagedId && !SlotVolume.IsAttached();
 
-        public bool IsOnlyAnotherAttached => !Own.IsAttached() && Others.Exists(other => other.IsAttached());
+        public bool IsOnlyAnotherAttached => !SlotVolume.IsAttached() && Others.Exists(other => other.IsAttached());
 
         public IEnumerable<string> Duplicates => Others.Select(volume => volume.VolumeId);
 
         public string OtherIds => string.Join(' ', Duplicates);
 
         public string Problem =>
-            $"the tags of slot {Slot} are on {OtherIds} as well as on {Own.VolumeId}, "
+            $"the tags of slot {Slot} are on {OtherIds} as well as on {SlotVolume.VolumeId}, "
                 + "so a new instance could not determine which volume to attach";
     }
 }

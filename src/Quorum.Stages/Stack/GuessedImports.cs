@@ -51,9 +51,9 @@ internal sealed class GuessedImports(ClusterStack stack)
     private static string DescribeUncertainty(List<GraphResource> guessed) =>
         $"Quorum does not know whether a failed update has created {Words.List(guessed.Select(resource => resource.Name))}";
 
-    private bool MayForget(List<GraphResource> guessed) => guessed.Select(Adoption.Consent).All(stack.Settings.Consent.AllowsThisRun);
+    private bool MayForget(List<GraphResource> guessed) => guessed.Select(Adoption.AllowValueFor).All(stack.Settings.Consent.AllowsThisRun);
 
     private Remedy RecoveryAdvice(List<GraphResource> guessed) =>
         $"if AWS will never allow the read, revert the change that failed, and continue without knowing: "
-        + $"{stack.Settings.Consent.CommandWithAllow(guessed.Select(Adoption.Consent))}";
+        + $"{stack.Settings.Consent.CommandWithAllow(guessed.Select(Adoption.AllowValueFor))}";
 }

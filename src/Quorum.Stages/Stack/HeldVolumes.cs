@@ -28,16 +28,16 @@ internal sealed partial class HeldVolumes(StageContext context)
         return _reasons.Count > previousCount;
     }
 
-    public StackKeeping Wrap(StackKeeping keep) => async (present, cancellation) =>
+    public StackKeeping Wrap(StackKeeping adjustSettings) => async (present, cancellation) =>
     {
-        var settings = await keep(present, cancellation);
+        var settings = await adjustSettings(present, cancellation);
         if (_reasons.Count == 0) return settings;
 
         var kept = settings.Infra.Kept with { Held = await ReadAsync(cancellation) };
         return settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
     };
 
-    public StageOutcome Warn(StageOutcome outcome)
+    public StageOutcome WithWarning(StageOutcome outcome)
     {
         if (_reasons.Count == 0) return outcome;
 

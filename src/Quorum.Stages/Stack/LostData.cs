@@ -9,9 +9,9 @@ namespace Quorum.Stack;
 internal static class LostData
 {
     public static async Task<List<string>> DescribeAsync(
-        IReadOnlyList<GraphResource> deletedResources, string region, CompleteWithout survivesLossOf, CancellationToken cancellation)
+        IReadOnlyList<GraphResource> deletedResources, string region, SlotLossCheck survivesLossOf, CancellationToken cancellation)
     {
-        var losses = deletedResources.Select(resource => Of(resource, region)).OfType<string>().ToList();
+        var losses = deletedResources.Select(resource => DescribeLoss(resource, region)).OfType<string>().ToList();
         var volumes = deletedResources.Where(resource => resource.Type == AwsTypes.Volume);
         var slots = volumes.Select(volume => volume.Tag(TaggedInstances.SlotTag)).OfType<string>().Order(StringComparer.Ordinal).ToList();
         return slots.Count == 0 ? losses : [.. losses, DescribeSlotLoss(slots, await survivesLossOf(slots, cancellation))];
@@ -27,7 +27,7 @@ internal static class LostData
     }
 
     /// <returns>A description of the lost data. Null if the resource held no data, or is a volume, which is reported separately.</returns>
-    private static string? Of(GraphResource resource, string region) => resource.Type switch
+    private static string? DescribeLoss(GraphResource resource, string region) => resource.Type switch
     {
         AwsTypes.Bucket => $"every snapshot in {resource.Text("bucket")} is lost, because the bucket was deleted before this run. "
             + "ProvisionInfra creates an empty bucket, but new snapshots fail until you register the snapshot repository again. "

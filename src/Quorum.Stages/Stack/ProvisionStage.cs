@@ -45,9 +45,9 @@ public sealed class ProvisionStage(
     internal ReplacedVolumes? ReplacedVolumeFinder { get; init; }
 
     /// <summary>Finds slot volumes that exist in the account but not in the stack. Null if EC2 is not queried.</summary>
-    internal SlotVolumes? Volumes { get; init; }
+    internal SlotVolumes? VolumeFinder { get; init; }
 
-    internal CompleteWithout SurvivesLossOf { get; init; } = (_, _) => Task.FromResult(false);
+    internal SlotLossCheck SurvivesLossOf { get; init; } = (_, _) => Task.FromResult(false);
 
     /// <summary>Reads from SSM which Quorum version last updated the stack. Releases before 1.3.0 do not record their version.</summary>
     internal Func<CancellationToken, Task<string?>>? ReadRecordedRelease { get; init; }
@@ -78,11 +78,12 @@ public sealed class ProvisionStage(
     private async Task<StackPlan> UpdateAndLeaveZoneAsync(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var former = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
-        var plan = await UpdateAsync(stack, former.FirstUpdateSettings, progress, cancellation);
-        if (await former.TryRemoveAsync(Access.Clock)) plan = plan.CombineWith(await UpdateAsync(stack, settings, progress, cancellation));
+        var previousSubnets = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
+        var plan = await UpdateAsync(stack, previousSubnets.FirstUpdateSettings, progress, cancellation);
+        if (await previousSubnets.TryRemoveAsync(Access.Clock))
+            plan = plan.CombineWith(await UpdateAsync(stack, settings, progress, cancellation));
 
-        return former.AddTo(plan);
+        return previousSubnets.AddTo(plan);
     }
 
     /// <returns>The first plan that passed the safety checks, even if the update was retried. A retry's plan would omit the steps that were
@@ -155,7 +156,7 @@ public sealed class ProvisionStage(
 
     private async Task<StackPlan> CheckGitHubProviderAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
-        if (Volumes is null) return plan;
+        if (VolumeFinder is null) return plan;
 
         var provider = new GitHubProviderCheck(stack.Settings, stack.Clients.CreateSignedClient, cancellation);
         if (await provider.RequireAsync(plan) is not { } warning) return plan;
@@ -176,9 +177,12 @@ public sealed class ProvisionStage(
         using var stack = await ClusterStack.OpenAsync(Access, settings, canWrite: false, progress, cancellation);
         var readsAccount = settings.Provision.Refresh;
         var untracked = readsAccount ? await new UntrackedResources(stack, cancellation).FindAdoptableAsync() : [];
-        untracked.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
-        foreach (var stray in untracked)
-            stack.Log.Report(stray.Name, "would be adopted", $"imported into the stack, if {stray.Id} exists and belongs to this cluster");
+        untracked.AddRange(Ownership.ImportsNeedingRefresh(stack.State, settings.ClusterName));
+        foreach (var untrackedResource in untracked)
+            stack.Log.Report(
+                untrackedResource.Name,
+                "would be adopted",
+                $"imported into the stack, if {untrackedResource.Id} exists and belongs to this cluster");
 
         settings = await SettingsWithKeptSlotsAsync(stack, cancellation);
         settings = readsAccount
@@ -186,8 +190,8 @@ public sealed class ProvisionStage(
             : KeptGroups.AddFromState(settings, stack.State.Graph);
         await RequireCompatibleAccountAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
-        var former = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
-        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.PreviewSettings), progress, cancellation);
+        var previousSubnets = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
+        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(previousSubnets.PreviewSettings), progress, cancellation);
         if (readsAccount) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
 
         var volumesToAdopt = readsAccount ? await VolumesToAdoptAsync(stack, plan, cancellation) : [];
@@ -195,7 +199,7 @@ public sealed class ProvisionStage(
         plan = await GuardAsync(stack, plan, settings, cancellation);
         if (readsAccount) plan = await CheckGitHubProviderAsync(stack, plan, cancellation);
 
-        plan = former.AddToPreview(plan);
+        plan = previousSubnets.AddToPreview(plan);
         stack.Log.ReportPlan(plan, "would");
         return readsAccount ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRuleWarningsAsync(stack, cancellation)] } : plan;
     }
@@ -285,11 +289,11 @@ public sealed class ProvisionStage(
     private async Task<List<GraphResource>> VolumesToAdoptAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
         stack.Log.ReportMissing(plan.MissingResources);
-        return Volumes is null || !stack.State.Exists ? [] : await Volumes.FindVolumesToAdoptAsync(plan, cancellation);
+        return VolumeFinder is null || !stack.State.Exists ? [] : await VolumeFinder.FindVolumesToAdoptAsync(plan, cancellation);
     }
 
     private async Task<IReadOnlyList<string>> ForeignRuleWarningsAsync(ClusterStack stack, CancellationToken cancellation) =>
-        Volumes is null ? [] : await ForeignRules.WarningsAsync(stack.Clients.Ec2, stack.State.Graph, cancellation);
+        VolumeFinder is null ? [] : await ForeignRules.WarningsAsync(stack.Clients.Ec2, stack.State.Graph, cancellation);
 
     /// <returns>The plan, with a warning for each loss of data.</returns>
     private async Task<StackPlan> GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
@@ -297,25 +301,25 @@ public sealed class ProvisionStage(
         // Report data loss immediately. This run may fail before it prints its summary, and the next run may no longer detect the loss.
         var recreated = plan.Creates.Select(create => stack.Log.MissingResources.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
         var losses = await LostData.DescribeAsync([.. recreated], settings.Region, SurvivesLossOf, cancellation);
-        if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.RecordRevertByOlderRelease(plan));
+        if (await WasRevertedByOlderReleaseAsync(stack, cancellation)) losses.Add(stack.Log.RecordRevertByOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Warn(loss);
 
         plan = plan with { Warnings = [.. plan.Warnings, .. losses] };
         SupersededVolumes.Require(plan, stack.State.Graph, settings);
         if (check is not null) await check(plan.Steps, cancellation);
         UpdateGuards.Require(plan, stack.State.Graph, settings);
-        if (Volumes is null || !stack.State.Exists || !settings.Provision.Refresh) return plan;
+        if (VolumeFinder is null || !stack.State.Exists || !settings.Provision.Refresh) return plan;
 
         var duplicates = new DuplicateVolumes(stack.Clients.Ec2, settings, cancellation);
         return plan with { Warnings = [.. plan.Warnings, .. await duplicates.CheckAsync(stack.State.Graph)] };
     }
 
-    private async Task<bool> WasRevertedAsync(ClusterStack stack, CancellationToken cancellation)
+    private async Task<bool> WasRevertedByOlderReleaseAsync(ClusterStack stack, CancellationToken cancellation)
     {
         var graph = stack.State.Graph;
         if (ReadRecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;
 
-        return !graph.Outputs.TryGetProperty(QuorumRelease.Output, out _) && await ReadRecordedRelease(cancellation) is not null;
+        return !graph.Outputs.TryGetProperty(QuorumRelease.OutputName, out _) && await ReadRecordedRelease(cancellation) is not null;
     }
 
     private async Task<EmbeddedAccount.Report?> LocalReportAsync(QuorumSettings settings, CancellationToken cancellation)

@@ -12,7 +12,7 @@ namespace Quorum.Stack;
 /// </summary>
 internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancellation)
 {
-    private readonly RepairNote _note = RepairNote.ReadOrEmpty(stack.State.Graph);
+    private readonly RepairNote _repairNote = RepairNote.ReadOrEmpty(stack.State.Graph);
 
     private ResourceGraph Graph => stack.State.Graph;
 
@@ -24,9 +24,11 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
     /// <returns>The resources that failed the ownership check.</returns>
     public async Task<List<GraphResource>> ImportAndVerifyAsync(IReadOnlyList<GraphResource> adopted)
     {
-        var imported = Ownership.UnsettledIn(stack.State, stack.Settings.ClusterName).Concat(adopted).Select(resource => resource.Urn);
-        var staleUrns = _note.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
-        var note = new RepairNote([], staleUrns, [.. _note.OwnTags.Union(StackTags.KeysOf(adopted))]);
+        var imported = Ownership.ImportsNeedingRefresh(stack.State, stack.Settings.ClusterName)
+            .Concat(adopted)
+            .Select(resource => resource.Urn);
+        var staleUrns = _repairNote.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
+        var note = new RepairNote([], staleUrns, [.. _repairNote.OwnTags.Union(StackTags.KeysOf(adopted))]);
 
         await stack.EditStateAsync(new() { Adopted = adopted, Note = note }, cancellation, keepRunRecord: true);
         return await RefreshAndDropForeignAsync(staleUrns, note);
@@ -37,8 +39,8 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         var savedResources = Graph.Resources.Where(resource => resource.Custom).ToList();
         if (savedResources.Count == 0) return;
 
-        await stack.EditStateAsync(new() { Note = _note }, cancellation, keepRunRecord: true);
-        await RefreshAndDropForeignAsync(urns: null, _note);
+        await stack.EditStateAsync(new() { Note = _repairNote }, cancellation, keepRunRecord: true);
+        await RefreshAndDropForeignAsync(urns: null, _repairNote);
         stack.Log.ReportMissing(savedResources.Where(resource => Graph.ByUrn(resource.Urn) is null));
     }
 
@@ -48,13 +50,13 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         await RefreshAsync(urns, note);
 
         var foreign = Ownership.UnverifiedImports(stack.State, declared, stack.Settings.ClusterName);
-        var proved = Graph.Resources.Where(resource => resource.IsAdopted && note.Stale.Contains(resource.Urn)).Except(foreign).ToList();
-        var found = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.RefreshedResource(resource.Urn)!);
+        var verified = Graph.Resources.Where(resource => resource.IsAdopted && note.Stale.Contains(resource.Urn)).Except(foreign).ToList();
+        var refreshed = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.RefreshedResource(resource.Urn)!);
         var repair = new StackRepair
         {
-            VerifiedImports = proved.ConvertAll(resource => resource.Urn),
+            VerifiedImports = verified.ConvertAll(resource => resource.Urn),
             ToForget = foreign.ConvertAll(resource => resource.Urn),
-            ForgottenTags = [.. StackTags.KeysOf(found).Except(note.OwnTags)],
+            ForgottenTags = [.. StackTags.KeysOf(refreshed).Except(note.OwnTags)],
         };
         await stack.EditStateAsync(repair, cancellation);
 

@@ -11,13 +11,13 @@ using static Quorum.Clients.Aws.TaggedInstances;
 namespace Quorum.Stack;
 
 /// <summary>Returns true when the nodes outside these slots have a master, and a started copy of every shard.</summary>
-internal delegate Task<bool> CompleteWithout(IReadOnlyCollection<string> slots, CancellationToken cancellation);
+internal delegate Task<bool> SlotLossCheck(IReadOnlyCollection<string> slots, CancellationToken cancellation);
 
 /// <summary>
 /// Checks the account for an existing volume before a plan creates a slot's volume. A slot finds its volume by tags, and cannot start if
 /// two volumes match.
 /// </summary>
-internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, CompleteWithout survivesLossOf)
+internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, SlotLossCheck survivesLossOf)
 {
     /// <returns>The existing volumes to adopt instead of creating new volumes, each with its id.</returns>
     /// <exception cref="StageException">Some volumes require a decision by the user. The message lists them all.</exception>
@@ -56,7 +56,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         if (candidate.Volumes is not [var volume])
         {
             yield return $"remove the slot tag from each volume that {candidate.Slot} must not use: "
-                + $"{DuplicateVolumes.Untag(["VOLUME"], settings.Region)}";
+                + $"{DuplicateVolumes.UntagCommand(["VOLUME"], settings.Region)}";
             yield break;
         }
 
@@ -77,7 +77,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             .With("--region", settings.Region);
         yield return $"recreate the volume from its EBS snapshot, with the zone and encryption that {candidate.Slot} needs: {create}";
         yield return "only then untag the original volume (if you untag it earlier, the slot gets an empty volume): "
-            + $"{DuplicateVolumes.Untag([volume.VolumeId], settings.Region)}";
+            + $"{DuplicateVolumes.UntagCommand([volume.VolumeId], settings.Region)}";
     }
 
     /// <summary>
@@ -87,14 +87,15 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     private async Task RequireConsentToOldDataAsync(List<Candidate> candidates, CancellationToken cancellation)
     {
         var restored = candidates.FindAll(each => each.Snapshot is not null);
-        var withoutConsent = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.Consent));
+        var withoutConsent = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.ConsentName));
         if (withoutConsent.Count == 0 || await survivesLossOf(restored.ConvertAll(each => each.Slot), cancellation)) return;
 
         var lines = "";
         foreach (var each in withoutConsent)
         {
-            var taken = await SnapshotTimeAsync(each.Snapshot!, cancellation);
-            lines += $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} was restored from {each.Snapshot}, taken at {taken}";
+            var takenAt = await SnapshotTimeAsync(each.Snapshot!, cancellation);
+            lines +=
+                $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} was restored from {each.Snapshot}, taken at {takenAt}";
         }
 
         throw new StageException(
@@ -103,7 +104,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
                 + $"A shard with no other copy would lose everything that was written after the snapshot:{lines}",
             $"if the other slots can be recovered, recover them first; to see what they need, run {Advice.Status}\n"
                 + $"to continue with the data from the snapshot: "
-                + $"{settings.Consent.CommandWithAllow(withoutConsent.Select(each => each.Consent))}");
+                + $"{settings.Consent.CommandWithAllow(withoutConsent.Select(each => each.ConsentName))}");
     }
 
     // The snapshot may have been deleted since the volume was restored.
@@ -125,7 +126,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 
         public string? Snapshot => Volumes[0].SnapshotId is [_, ..] id ? id : null;
 
-        public string Consent => $"restored-{Wanted.Name}";
+        public string ConsentName => $"restored-{Wanted.Name}";
 
         /// <summary>
         /// The reason why the EBS volume cannot be imported into the Pulumi stack, or null if it can. Its zone and KMS key must match the

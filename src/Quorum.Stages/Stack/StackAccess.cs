@@ -22,7 +22,7 @@ internal sealed record StackClients(
     /// <summary>The run's cache, which holds the stack export. If null, every read exports the stack again.</summary>
     public Facts? Facts { get; init; }
 
-    /// <inheritdoc cref="AwsClients.SignedForAChangeAsync"/>
+    /// <inheritdoc cref="AwsClients.SigningWriteClientAsync"/>
     public Func<string, Task<HttpClient>> SignedForAChange { get; init; } = service => Task.FromResult(CreateSignedClient(service));
 
     /// <summary>Few runs need S3 or KMS, so these clients are created on first use.</summary>
@@ -32,7 +32,7 @@ internal sealed record StackClients(
     public required Func<IAmazonKeyManagementService> Kms { get; init; }
 
     public static StackClients Of(AwsClients aws) =>
-        new(aws.Ecs, aws.Ec2, aws.Ssm, aws.Signed) { S3 = aws.S3, Kms = aws.Kms, SignedForAChange = aws.SignedForAChangeAsync };
+        new(aws.Ecs, aws.Ec2, aws.Ssm, aws.SigningClient) { S3 = aws.S3, Kms = aws.Kms, SignedForAChange = aws.SigningWriteClientAsync };
 }
 
 /// <summary>The dependencies that a stage needs to open a stack.</summary>

@@ -20,7 +20,7 @@ internal static class StackExtensions
 
         public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
         {
-            HoldsClusterLock = context.Aws.Permit is not null,
+            HoldsClusterLock = context.Aws.GetLockCheck is not null,
             Facts = context.Facts,
         };
 
@@ -37,7 +37,7 @@ internal static class StackExtensions
         /// </summary>
         public async Task<QuorumSettings> StackSettingsAsync(CancellationToken cancellation)
         {
-            if (context.Settings.Cloud == CloudKind.Local && context.Aws.Role is null) return context.Settings;
+            if (context.Settings.Cloud == CloudKind.Local && context.Aws.RoleCredentials is null) return context.Settings;
 
             // The nightly workflow's IAM role cannot refresh the stack: it may read the Pulumi state, but not the AWS resources.
             var options = context.Settings.Provision with
@@ -62,7 +62,7 @@ internal static class StackExtensions
             if (context.Settings.Cloud != CloudKind.Local) return false;
 
             LocalClusterName.Require(context.Settings);
-            return await context.ReachLocalCloudAsync(cancellation);
+            return await context.ConnectToLocalCloudAsync(cancellation);
         }
     }
 }

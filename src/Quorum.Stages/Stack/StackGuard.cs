@@ -33,7 +33,8 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
         var evidence = await AwsFailures.Explain(
             $"Quorum could not check whether the cluster {settings.ClusterName} exists in AWS",
             "ecs:Describe*, ecs:List*, ec2:DescribeVolumes",
-            async () => await InEcsAsync(hasEcsCluster, cancellation) ?? (state.Owner is null ? await VolumesAsync(cancellation) : null));
+            async () => await EvidenceInEcsAsync(hasEcsCluster, cancellation)
+                ?? (state.Owner is null ? await EvidenceInVolumesAsync(cancellation) : null));
         if (evidence is null) return;
 
         var locationText = stateLocation is null ? "is somewhere else" : $"was in the {stateLocation}";
@@ -43,7 +44,7 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
     }
 
     // ECS continues to list a deleted cluster for a while, so check for services and instances instead of the name.
-    private async Task<string?> InEcsAsync(bool hasEcsCluster, CancellationToken cancellation)
+    private async Task<string?> EvidenceInEcsAsync(bool hasEcsCluster, CancellationToken cancellation)
     {
         var ecs = new EcsClusterReader(clients.Ecs, settings.EcsClusterName);
         try
@@ -61,7 +62,7 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
         }
     }
 
-    private async Task<string?> VolumesAsync(CancellationToken cancellation)
+    private async Task<string?> EvidenceInVolumesAsync(CancellationToken cancellation)
     {
         var found = await clients.Ec2.SlotVolumesAsync(settings.ClusterName, cancellation);
         var volumes = found.FindAll(volume => volume.State?.Value is not ("deleting" or "deleted"));

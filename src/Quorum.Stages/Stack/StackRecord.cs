@@ -73,7 +73,7 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
     private static readonly TimeSpan MaxLockDelay = TimeSpan.FromMinutes(1);
 
     /// <summary>Pulumi writes a lock's time in whole seconds.</summary>
-    private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LockTimePrecision = TimeSpan.FromSeconds(1);
 
     public static EngineRun Begin(DateTimeOffset now, bool holdsClusterLock) =>
         new(StackLock.OfThisProcess(now), Processes.HostIdentity, holdsClusterLock, now + MaxLockDelay);
@@ -85,7 +85,9 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
     /// has stopped.</param>
     public bool HasAbandoned(StackLock held, bool holdsClusterLock)
     {
-        var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host) && held.Since >= Runner.Since - Rounding && held.Since <= Until;
+        var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host)
+            && held.Since >= Runner.Since - LockTimePrecision
+            && held.Since <= Until;
         var isStopped = (HeldClusterLock && holdsClusterLock) || Processes.HasExited(Place, Runner.Pid);
 
         // Pulumi is a separate process, and keeps running if only the build is killed.

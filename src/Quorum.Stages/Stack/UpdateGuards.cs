@@ -22,7 +22,7 @@ internal static class UpdateGuards
         FixedOptions.RequireKmsKeyKept(stack, settings.Infra);
         FixedOptions.RequireIamPathUnchanged(plan.Steps);
         new ZoneExchange(settings.Infra, StackZone.ZonesIn(stack)).RequireFreeAddressRange();
-        BalancerGuard.Require(plan.Steps, stack, settings.Consent);
+        BalancerGuard.RequireNoReplacement(plan.Steps, stack, settings.Consent);
 
         var destroyed = plan.Steps.Where(step => DriftGuard.Destroys(step.Operation)).Concat(plan.BlockedSteps);
         var allowed = destroyed.Select(step => step.Name).Where(settings.Consent.Allows).ToList();

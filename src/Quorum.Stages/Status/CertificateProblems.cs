@@ -15,7 +15,7 @@ internal static class CertificateProblems
     public static DiagnosedProblem? Expired(Symptoms symptoms)
     {
         const string name = "certificate-expired";
-        if (symptoms.Expired is var (what, nextStep))
+        if (symptoms.ExpiredCertificates is var (what, nextStep))
         {
             var why = "clients and nodes reject an expired certificate, and a node gets a new certificate only when it restarts";
             return new(name, what, why, nextStep, CertificatePage) { IsLasting = true };
@@ -47,17 +47,17 @@ internal static class CertificateProblems
 
     public static DiagnosedProblem? PreviousCa(Symptoms symptoms)
     {
-        if (symptoms.WithPreviousCa is []) return null;
+        if (symptoms.NodesWithPreviousCa is []) return null;
 
-        var what = $"a previous CA is still trusted by {FormatList(symptoms.WithPreviousCa)}";
+        var what = $"a previous CA is still trusted by {FormatList(symptoms.NodesWithPreviousCa)}";
         var why = "a node reads the CAs only when it starts, and these nodes have not restarted since the previous CA was removed";
         return new("former-ca", what, why, $"to restart these nodes, run {Advice.Deploy}", CertificatePage);
     }
 
     public static DiagnosedProblem? Expiring(Symptoms symptoms)
     {
-        if (symptoms.Expiring is null || symptoms.Expired is not null) return null;
+        if (symptoms.ExpiringCertificates is null || symptoms.ExpiredCertificates is not null) return null;
 
-        return new("certificate", "a certificate expires soon", symptoms.Expiring, Advice.Deploy, CertificatePage);
+        return new("certificate", "a certificate expires soon", symptoms.ExpiringCertificates, Advice.Deploy, CertificatePage);
     }
 }

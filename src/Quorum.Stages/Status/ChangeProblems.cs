@@ -18,9 +18,9 @@ internal static class ChangeProblems
 
     public static DiagnosedProblem? Unfinished(Symptoms symptoms)
     {
-        if (symptoms.Unfinished is []) return null;
+        if (symptoms.UnfinishedChanges is []) return null;
 
-        var why = string.Join("; ", symptoms.Unfinished);
+        var why = string.Join("; ", symptoms.UnfinishedChanges);
         return new("unfinished", "a change is not finished", why, $"to finish the change, run {Advice.Deploy}", "runner-died");
     }
 }

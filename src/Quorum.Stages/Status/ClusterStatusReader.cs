@@ -33,11 +33,11 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         var alarms = AlarmsAsync(cancellation);
         var tasksRead = TasksOrErrorAsync(cancellation);
         var (client, expected) = await ExpectationAsync(digest: null, TasksOf(tasksRead), cancellation);
-        var ecsReadError = (await tasksRead).WhyNot;
+        var ecsReadError = (await tasksRead).ReadError;
         var seen = await ObserveAsync(client, expected, cancellation);
         var (lastRoll, isInProgress) = await cluster.Site.LastRollAsync(cancellation);
 
-        var unfinished = new ShapeChange(context, cluster).DescribeUnfinished(ChangingRoles(seen));
+        var unfinished = new ShapeChange(context, cluster).DescribeUnfinished(PendingRoleChanges(seen));
         IReadOnlyList<string> reshaping = unfinished is null ? [] : [unfinished];
         var status = ClusterStatus.From(seen, expected, lastRoll) with
         {
@@ -57,7 +57,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         symptoms = symptoms with
         {
             IsBeingChanged = isInProgress && !holdsLock,
-            Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
+            UnfinishedChanges = [.. symptoms.UnfinishedChanges, .. status.Reshaping],
         };
 
         var problems = ProblemList.Of(symptoms, status.UnderWay);
@@ -68,7 +68,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
         return status with { Room = await capacityReader.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
 
-        static async Task<IReadOnlyList<RunningTask>?> TasksOf(Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> read) =>
+        static async Task<IReadOnlyList<RunningTask>?> TasksOf(Task<(IReadOnlyList<RunningTask>? Tasks, string? ReadError)> read) =>
             (await read).Tasks;
     }
 
@@ -94,7 +94,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     {
         if (await AreAllJoinedAsync(use, cancellation)) return null;
 
-        var anyFindsNoMaster = await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation));
+        var anyFindsNoMaster = await AwsFailures.OrElse(_ => false, () => AnyNodeLacksMasterAsync(cancellation));
         return anyFindsNoMaster ? await FindPermanentProblemAsync(cancellation) : null;
     }
 
@@ -160,7 +160,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// <summary>
     /// Returns the tasks, or the error if ECS is down. The nodes keep running without ECS, so their health can still be shown.
     /// </summary>
-    private async Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> TasksOrErrorAsync(CancellationToken cancellation)
+    private async Task<(IReadOnlyList<RunningTask>? Tasks, string? ReadError)> TasksOrErrorAsync(CancellationToken cancellation)
     {
         try
         {
@@ -207,8 +207,8 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     {
         return AwsFailures.OrElse(failure => WithError(failure.Message), async () =>
         {
-            var unfinishedCommands = await context.UnderWay.ReadAsync(cancellation);
-            if (unfinishedCommands is null) return WithError($"{context.UnderWay.Parameter} is damaged");
+            var unfinishedCommands = await context.UnfinishedWorkStore.ReadAsync(cancellation);
+            if (unfinishedCommands is null) return WithError($"{context.UnfinishedWorkStore.Parameter} is damaged");
 
             return status with { UnderWay = unfinishedCommands };
         });
@@ -218,7 +218,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>Returns the slots whose nodes report different roles from those in the stack, each with its reported roles.</summary>
-    private IEnumerable<(string Name, SlotRoles? Roles)> ChangingRoles(SmokeObservation seen) =>
+    private IEnumerable<(string Name, SlotRoles? Roles)> PendingRoleChanges(SmokeObservation seen) =>
         from node in seen.Nodes.Value ?? []
         join slot in cluster.Infra.Slots on node.Name equals slot.Name
         where !slot.Leaving && RoleChanges.Differ(Roles.Reported(node.Roles), Roles.Parse(slot.Roles))
@@ -247,7 +247,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (ElasticsearchException refusal) when (refusal.Status == HttpStatusCode.Unauthorized)
         {
-            if (IsMasterMajorityRunning(expected) && !await AnyFindsNoMasterAsync(cancellation)) throw;
+            if (IsMasterMajorityRunning(expected) && !await AnyNodeLacksMasterAsync(cancellation)) throw;
 
             whyUnreachable = "there is no elected master, and nodes refuse all logins without a master";
         }
@@ -294,7 +294,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
     }
 
-    private async Task<bool> AnyFindsNoMasterAsync(CancellationToken cancellation)
+    private async Task<bool> AnyNodeLacksMasterAsync(CancellationToken cancellation)
     {
         var goal = cluster.PresentGoal;
         var services = (await cluster.Site.Ecs.ReadAsync(goal, cancellation)).Slots;

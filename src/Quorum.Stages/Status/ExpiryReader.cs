@@ -34,7 +34,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
             TryAsync("the Elasticsearch version's end of support", () => EndOfSupportAsync(cancellation)));
 
         var all = parts.SelectMany(part => part.Found).OrderBy(expiry => expiry.At);
-        var readErrors = parts.Select(part => part.Unread).OfType<string>();
+        var readErrors = parts.Select(part => part.ReadError).OfType<string>();
         if (dates.IsCompletedSuccessfully && (await dates)?.HttpsReadError is { } why)
             readErrors =
                 readErrors.Append($"the expiry date of your HTTPS certificate (option httpsCertificate) could not be checked: {why}");
@@ -42,7 +42,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
         return new(_context.Clock.Now, [.. all], [.. readErrors]);
     }
 
-    private static async Task<(IReadOnlyList<ExpiringItem> Found, string? Unread)> TryAsync(
+    private static async Task<(IReadOnlyList<ExpiringItem> Found, string? ReadError)> TryAsync(
         string subject, Func<Task<IReadOnlyList<ExpiringItem>>> read)
     {
         try
@@ -84,7 +84,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
 
         var topic = AlarmTopic.Arn(_context.Settings.Infra);
         var subscribers = await TopicSubscribers.ReadAsync(_context.Aws, topic, cancellation);
-        return new AlarmRecipients(addresses.Split(','), subscribers).Expiries;
+        return new AlarmRecipients(addresses.Split(','), subscribers).Warnings;
     }
 
     /// <summary>Returns the end-of-support date of the oldest Elasticsearch version that is deployed on any slot.</summary>

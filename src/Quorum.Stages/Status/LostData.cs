@@ -27,12 +27,14 @@ internal static class LostData
         if (lost.Count == 0) return null;
 
         var youngest = symptoms.Slots.FirstOrDefault(slot => slot.IsYoungest);
-        var suspect = youngest is null ? "" : $"; {youngest.Name} started last, so check first whether it came back with an empty volume";
+        var emptyVolumeHint = youngest is null
+            ? ""
+            : $"; {youngest.Name} started last, so check first whether it came back with an empty volume";
         var staleCopies = lost.SelectMany(index => index.StaleCopies).ToList();
         var copyText = staleCopies.Count == 0 ? "a copy" : $"a current copy ({Words.List(staleCopies, MaxShown)})";
 
         var what = $"{Words.List(lost.SelectMany(index => index.Shards), MaxShown)} lost";
-        var why = $"every slot is in the cluster, but none has {copyText}{suspect}";
+        var why = $"every slot is in the cluster, but none has {copyText}{emptyVolumeHint}";
         return new("shards-lost", what, why, NextStep(lost), "red") { IsLasting = true };
     }
 

@@ -40,7 +40,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
             {
                 Instance = instance.InstanceId,
                 Age = AgeOf(instance.LaunchTime),
-                BootTime = RollPolicies.For(context.Settings).InstanceBudget,
+                BootTimeout = RollPolicies.For(context.Settings).InstanceBudget,
                 IsImpaired = await IsImpairedAsync(instance),
                 Volumes = await ConcurrentReads.ReadAsync(own, VolumeAsync, cancellation),
                 BootFailure = await BootFailureAsync(instance),
@@ -73,7 +73,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
     private async Task<MissingInstance> ExplainMissingInstanceAsync(SlotOutputs slot)
     {
-        using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
+        using var autoScaling = context.Aws.SigningClient(ScalingActivities.Service);
         return await MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation);
     }
 

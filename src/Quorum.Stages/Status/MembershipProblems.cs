@@ -12,21 +12,21 @@ internal static class MembershipProblems
 
     public static DiagnosedProblem? PartialResponse(Symptoms symptoms)
     {
-        if (symptoms.Partial is null) return null;
+        if (symptoms.WhyNodeListPartial is null) return null;
 
-        var securityLost = symptoms.Members == symptoms.Slots.Count ? ShardProblems.SecurityLost(symptoms) : null;
+        var securityLost = symptoms.MemberCount == symptoms.Slots.Count ? ShardProblems.SecurityLost(symptoms) : null;
         if (securityLost is not null) return securityLost;
 
-        if (symptoms.Partial.Contains("security_exception", StringComparison.Ordinal))
+        if (symptoms.WhyNodeListPartial.Contains("security_exception", StringComparison.Ordinal))
         {
             var refusalText = "some nodes refuse the login, which happens while the security index is unavailable";
             Remedy remedy = $"log in to AWS as an administrator, so that Quorum can use its rescue login "
                 + $"(a file realm user that works without that index), and run {Advice.Status}";
-            return new("login-refused", refusalText, symptoms.Partial, remedy, "red");
+            return new("login-refused", refusalText, symptoms.WhyNodeListPartial, remedy, "red");
         }
 
         var what = "some nodes are in the cluster, but do not respond";
-        return new("partial-answer", what, symptoms.Partial, WaitAndCheck, SlotPage);
+        return new("partial-answer", what, symptoms.WhyNodeListPartial, WaitAndCheck, SlotPage);
     }
 
     public static DiagnosedProblem? MastersDeleted(Symptoms symptoms)
@@ -34,7 +34,7 @@ internal static class MembershipProblems
         var foreignSlots = SlotsWithForeignData(symptoms);
         if (symptoms.BootstrappedUuid is not null || foreignSlots.Count == 0) return null;
 
-        var what = $"the data on {FormatList(foreignSlots.Select(Volume))} belongs to "
+        var what = $"the data on {FormatList(foreignSlots.Select(VolumeNameOf))} belongs to "
             + $"an earlier cluster with UUID {foreignSlots[0].DataClusterUuid}";
         var why = "the masters started on empty volumes and got a different cluster UUID, so the nodes with the old data cannot join them";
         return new("earlier-cluster", what, why, RestoreToNewClusterRemedy(symptoms), "quorum-lost") { IsLasting = true };
@@ -42,10 +42,10 @@ internal static class MembershipProblems
 
     public static DiagnosedProblem? QuorumLost(Symptoms symptoms)
     {
-        if (symptoms.BootstrappedUuid is null || symptoms.Uuid is not null) return null;
+        if (symptoms.BootstrappedUuid is null || symptoms.CurrentUuid is not null) return null;
 
         var masters = symptoms.Slots.Where(slot => slot.IsMasterEligible).ToList();
-        var lostMasters = masters.FindAll(slot => slot.IsEmpty || HasForeignData(slot, symptoms));
+        var lostMasters = masters.FindAll(slot => slot.HasNeverJoined || HasForeignData(slot, symptoms));
         if (lostMasters.Count * 2 <= masters.Count) return null;
 
         var what = "the quorum is permanently lost";
@@ -67,9 +67,9 @@ internal static class MembershipProblems
     public static DiagnosedProblem? OtherClustersData(Symptoms symptoms)
     {
         var slot = SlotsWithForeignData(symptoms).FirstOrDefault();
-        if (symptoms.Uuid is null || slot is null) return null;
+        if (symptoms.CurrentUuid is null || slot is null) return null;
 
-        var why = $"its volume {Volume(slot)} holds the data of cluster {slot.DataClusterUuid}";
+        var why = $"its volume {VolumeNameOf(slot)} holds the data of cluster {slot.DataClusterUuid}";
         var wipe = Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name);
         Remedy remedy = $"if you may need that data, take an EBS snapshot first; to delete the data, run {wipe}";
         return new("other-cluster", $"{slot.Name} runs, but cannot join", why, remedy, SlotPage) { IsLasting = true, Slot = slot.Name };
@@ -77,7 +77,7 @@ internal static class MembershipProblems
 
     public static DiagnosedProblem? NoMaster(Symptoms symptoms)
     {
-        if (symptoms.Uuid is not null) return null;
+        if (symptoms.CurrentUuid is not null) return null;
 
         Remedy remedy =
             $"to look for errors in the master election, run {Advice.Logs}; if no node responds at all, "
@@ -88,14 +88,14 @@ internal static class MembershipProblems
     /// <summary>Returns true for a slot that is outside the cluster and holds another cluster's data.</summary>
     private static bool HasForeignData(SlotSymptoms slot, Symptoms symptoms)
     {
-        var clusterUuid = symptoms.BootstrappedUuid ?? symptoms.Uuid;
+        var clusterUuid = symptoms.BootstrappedUuid ?? symptoms.CurrentUuid;
         if (clusterUuid is null || slot.DataClusterUuid is null) return false;
 
-        return slot.State != SlotState.In && slot.DataClusterUuid != clusterUuid;
+        return slot.State != SlotState.Joined && slot.DataClusterUuid != clusterUuid;
     }
 
     private static List<SlotSymptoms> SlotsWithForeignData(Symptoms symptoms) =>
         [.. symptoms.Slots.Where(slot => HasForeignData(slot, symptoms))];
 
-    private static string Volume(SlotSymptoms slot) => $"{slot.Name}-data";
+    private static string VolumeNameOf(SlotSymptoms slot) => $"{slot.Name}-data";
 }

@@ -10,7 +10,7 @@ namespace Quorum.Status;
 /// </summary>
 internal static class ProblemList
 {
-    private const string Page = "runner-died";
+    private const string RunbookPage = "runner-died";
 
     /// <summary>The problems that only waiting can fix.</summary>
     private static readonly string[] TransientProblems =
@@ -33,7 +33,7 @@ internal static class ProblemList
     public static IReadOnlyList<DiagnosedProblem> Of(Symptoms symptoms, IReadOnlyList<WorkRecord> unfinishedCommands)
     {
         var problems = RootProblems(symptoms);
-        if (symptoms.IsBeingChanged) return WhileLocked(problems, unfinishedCommands);
+        if (symptoms.IsBeingChanged) return ProblemsWhileLocked(problems, unfinishedCommands);
 
         // The interrupted command is known and will be reported by name, so remove the vaguer problem "a change is not finished".
         if (unfinishedCommands.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
@@ -54,17 +54,17 @@ internal static class ProblemList
     public static DiagnosedProblem Of(WorkRecord work)
     {
         var why = $"the command was {work.Origin}, and stopped before it completed";
-        if (!IsRotation(work)) return new("unfinished", $"{work} is not finished", why, work.FinishAdvice, Page);
+        if (!IsRotation(work)) return new("unfinished", $"{work} is not finished", why, work.FinishAdvice, RunbookPage);
 
         var risk = $"{why}; there is a risk that the cluster still accepts the passwords and the CA that RotateSecrets was replacing";
-        return new("rotating", "a rotation is not finished", risk, work.FinishAdvice, Page);
+        return new("rotating", "a rotation is not finished", risk, work.FinishAdvice, RunbookPage);
     }
 
     private static List<DiagnosedProblem> RootProblems(Symptoms symptoms)
     {
         var all = Diagnosis.All(symptoms).ToList();
-        var knowsNodes = symptoms is { Uuid: not null, Partial: null };
-        var hasAllSlots = knowsNodes && symptoms.Slots.All(slot => slot.State == SlotState.In);
+        var knowsNodes = symptoms is { CurrentUuid: not null, WhyNodeListPartial: null };
+        var hasAllSlots = knowsNodes && symptoms.Slots.All(slot => slot.State == SlotState.Joined);
         return [.. all.Where((problem, position) => position == 0 || IsIndependent(problem.Name))];
 
         bool IsIndependent(string name) => name switch
@@ -85,7 +85,7 @@ internal static class ProblemList
     /// <summary>
     /// Reports only the lock and the running command, because other symptoms are expected while a run is changing the cluster.
     /// </summary>
-    private static DiagnosedProblem[] WhileLocked(List<DiagnosedProblem> problems, IReadOnlyList<WorkRecord> unfinishedCommands)
+    private static DiagnosedProblem[] ProblemsWhileLocked(List<DiagnosedProblem> problems, IReadOnlyList<WorkRecord> unfinishedCommands)
     {
         var lockProblem = problems[0];
         if (unfinishedCommands is not [var newest, ..]) return [lockProblem];
@@ -94,7 +94,7 @@ internal static class ProblemList
     }
 
     private static DiagnosedProblem WithResumeRemedy(WorkRecord work, DiagnosedProblem problem) =>
-        new(problem.Name, problem.What, problem.Why, work.FinishAdvice, Page);
+        new(problem.Name, problem.What, problem.Why, work.FinishAdvice, RunbookPage);
 
     private static bool Fixes(WorkRecord work, DiagnosedProblem problem, Symptoms symptoms)
     {
@@ -110,7 +110,7 @@ internal static class ProblemList
         if (!IsRolling(work) || problem.IsLasting || TransientProblems.Contains(name)) return false;
 
         // Finishing a roll fixes unassigned copies only if the interrupted roll is what blocks their allocation.
-        if (name == "unassigned") return symptoms.Unfinished.Count > 0;
+        if (name == "unassigned") return symptoms.UnfinishedChanges.Count > 0;
 
         return fixScope switch
         {
@@ -119,7 +119,7 @@ internal static class ProblemList
 
             // An interrupted RotateSecrets or WipeSlot can leave a slot stopped. Rerunning the command starts that slot again, but only if
             // Elasticsearch responds.
-            FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && symptoms.Uuid is not null,
+            FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && symptoms.CurrentUuid is not null,
             _ => name is "stopped" or "no-service" || (symptoms.BootstrappedUuid is null && name != "not-starting"),
         };
     }

@@ -31,7 +31,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     /// update deletes, because that update runs before any draining. <see cref="SlotGuard"/> checks whether such a slot can be deleted
     /// safely.
     /// </summary>
-    public Shape To(Goal declared)
+    public Shape TargetShape(Goal declared)
     {
         var goal = DeclaredAttributes.Add(declared, context.Settings);
         var zones = new ZoneExchange(context.Settings.Infra, cluster.Infra.Network).Zones
@@ -109,7 +109,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         CancellationToken cancellation)
     {
         var site = cluster.Site;
-        var shape = To(DeclaredGoal());
+        var shape = TargetShape(DeclaredGoal());
         var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
 
         // Query Elasticsearch even if no slot has to change. An earlier, interrupted slot removal may still be moving shards.

@@ -23,26 +23,26 @@ internal static class ShardProblems
 
     public static DiagnosedProblem? DiskFull(Symptoms symptoms)
     {
-        var full = symptoms.Slots.Where(slot => slot.IsFull).ToList();
+        var full = symptoms.Slots.Where(slot => slot.IsDiskFull).ToList();
         if (full.Count == 0) return null;
 
         var first = full[0];
-        var what = symptoms.ReadOnly is []
+        var what = symptoms.ReadOnlyIndices is []
             ? "a disk is nearly full"
-            : $"these indices are read-only and reject writes with 429: {FormatList(symptoms.ReadOnly)}";
+            : $"these indices are read-only and reject writes with 429: {FormatList(symptoms.ReadOnlyIndices)}";
 
-        if (first.IsOnAFolder)
+        if (first.UsesLocalFolder)
         {
             var noSpace = $"too little space is left on the local disk that holds the data of {Names(full)}";
             Remedy freeSpaceRemedy = $"free some space on this machine, then run {Advice.Status}";
             return new("disk-full", what, noSpace, freeSpaceRemedy, "disk-full") { IsLasting = true };
         }
 
-        if (full.TrueForAll(slot => slot.IsGrowing))
+        if (full.TrueForAll(slot => slot.IsResizePending))
             return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet to its new size", WaitAndCheck, "disk-full");
 
         var why = $"too little disk space is left on {Names(full)}";
-        var setting = first.SizeSetting is null ? "VolumeSize" : $"VolumeSize of the group {first.SizeSetting}";
+        var setting = first.SizingGroup is null ? "VolumeSize" : $"VolumeSize of the group {first.SizingGroup}";
         Remedy growRemedy = $"set {setting} to {first.VolumeSize * 2} in {symptoms.ParameterFile}, then run {Advice.ProvisionInfra}";
         return new("disk-full", what, why, growRemedy, "disk-full") { IsLasting = true };
     }
@@ -73,7 +73,7 @@ internal static class ShardProblems
     private static (string Why, Remedy Remedy) Explain(UnassignedShards shards, Symptoms symptoms)
     {
         // Advise fewer replicas only if no node is missing and at least one replica would remain.
-        if (shards.MaxCopies is > 1 and var nodeCount && symptoms.Slots.All(slot => slot.State == SlotState.In))
+        if (shards.MaxCopies is > 1 and var nodeCount && symptoms.Slots.All(slot => slot.State == SlotState.Joined))
         {
             var lowerReplicasCommand = Superuser.Curl("PUT", $"/{Uri.EscapeDataString(shards.Index)}/_settings")
                 .With("--curl-body", $$"""{"index.number_of_replicas":{{nodeCount - 1}}}""")

@@ -6,12 +6,12 @@ namespace Quorum.Status;
 /// The broken link in the chain that a slot's task depends on: Auto Scaling group, instance, volume, boot script and ECS agent.
 /// <c>StillStarting</c> means that nothing is broken, and the instance is still starting.
 /// </summary>
-internal enum FailedPrerequisite { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, StillStarting }
+internal enum FailedPrerequisite { Group, Instance, NoVolume, SeveralVolumes, VolumeInUse, BadVolume, Boot, Agent, StillStarting }
 
 /// <param name="AttachedInstance">The instance that the volume is attached to, or null.</param>
-/// <param name="IsHolderRunning">False if that instance is shutting down.</param>
+/// <param name="IsInstanceRunning">False if that instance is shutting down.</param>
 internal sealed record SlotVolume(
-    string Id, TimeSpan Age, string? AttachedInstance = null, bool IsHolderRunning = false, bool IsImpaired = false);
+    string Id, TimeSpan Age, string? AttachedInstance = null, bool IsInstanceRunning = false, bool IsImpaired = false);
 
 /// <summary>The EC2 and ECS status of a slot that has no connected agent.</summary>
 internal sealed record SlotMachine
@@ -36,7 +36,7 @@ internal sealed record SlotMachine
     public TimeSpan Age { get; init; }
 
     /// <summary>The time allowed for a healthy instance to attach its volume and register with ECS.</summary>
-    public TimeSpan BootTime { get; init; }
+    public TimeSpan BootTimeout { get; init; }
 
     /// <summary>The instance fails a status check of EC2.</summary>
     public bool IsImpaired { get; init; }
@@ -52,7 +52,7 @@ internal sealed record SlotMachine
     /// <summary>True if the instance has registered with ECS, even if its agent is disconnected now.</summary>
     public bool IsRegistered { get; init; }
 
-    public FailedPrerequisite FirstBroken => this switch
+    public FailedPrerequisite FirstFailure => this switch
     {
         { Missing.IsRefused: false, AlsoLacksVolume: true } => FailedPrerequisite.NoVolume,
         { Missing: not null } => FailedPrerequisite.Group,
@@ -62,10 +62,10 @@ internal sealed record SlotMachine
         { IsRegistered: true, BootFailure: null } => FailedPrerequisite.Agent,
         { Volumes: [_, _, ..] } => FailedPrerequisite.SeveralVolumes,
         { Volumes: [{ AttachedInstance: { } attachedInstance } volume] } when attachedInstance != Instance =>
-            volume.IsHolderRunning || Age > BootTime ? FailedPrerequisite.HeldVolume : FailedPrerequisite.StillStarting,
+            volume.IsInstanceRunning || Age > BootTimeout ? FailedPrerequisite.VolumeInUse : FailedPrerequisite.StillStarting,
         _ when BootFailure?.Contains($"{Volumes[0].Id} does not mount", StringComparison.Ordinal) == true => FailedPrerequisite.BadVolume,
         _ when BootFailure is { } why && !VolumeErrorPhrases.Any(phrase => why.Contains(phrase, StringComparison.Ordinal)) =>
             FailedPrerequisite.Boot,
-        _ => Age > BootTime && Volumes[0].Age > BootTime ? FailedPrerequisite.Agent : FailedPrerequisite.StillStarting,
+        _ => Age > BootTimeout && Volumes[0].Age > BootTimeout ? FailedPrerequisite.Agent : FailedPrerequisite.StillStarting,
     };
 }

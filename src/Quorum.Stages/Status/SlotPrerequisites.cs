@@ -13,7 +13,7 @@ internal static class SlotPrerequisites
 {
     public const string VolumeDamaged = "volume-damaged";
 
-    private const string NoInstance = "no-instance", Page = "slot-lost", ZonePage = "zone-lost";
+    private const string NoInstance = "no-instance", SlotLostPage = "slot-lost", ZoneLostPage = "zone-lost";
     private const int MaxShown = 8, MaxTypesAdvised = 3;
 
     private static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
@@ -24,19 +24,19 @@ internal static class SlotPrerequisites
     public static DiagnosedProblem? FindBroken(Symptoms symptoms)
     {
         var slots = symptoms.Slots.Where(
-            slot => slot.Machine is { FirstBroken: not (FailedPrerequisite.Group or FailedPrerequisite.StillStarting) }).ToList();
-        var isAnyNodeMissing = symptoms.Slots.Any(slot => slot.Machine is not null && slot.State != SlotState.In && !slot.IsMember);
-        var first = slots.Where(slot => !slot.IsMember || !isAnyNodeMissing).MinBy(slot => slot.Machine!.FirstBroken);
+            slot => slot.Machine is { FirstFailure: not (FailedPrerequisite.Group or FailedPrerequisite.StillStarting) }).ToList();
+        var isAnyNodeMissing = symptoms.Slots.Any(slot => slot.Machine is not null && slot.State != SlotState.Joined && !slot.IsMember);
+        var first = slots.Where(slot => !slot.IsMember || !isAnyNodeMissing).MinBy(slot => slot.Machine!.FirstFailure);
         if (first is null) return null;
 
-        var prerequisite = first.Machine!.FirstBroken;
-        var sameFailure = slots.FindAll(slot => slot.Machine!.FirstBroken == prerequisite && slot.IsMember == first.IsMember);
+        var prerequisite = first.Machine!.FirstFailure;
+        var sameFailure = slots.FindAll(slot => slot.Machine!.FirstFailure == prerequisite && slot.IsMember == first.IsMember);
         var problem = prerequisite switch
         {
             FailedPrerequisite.Instance => ImpairedInstance(sameFailure),
             FailedPrerequisite.NoVolume => NoVolume(sameFailure),
             FailedPrerequisite.SeveralVolumes => SeveralVolumes(first, symptoms),
-            FailedPrerequisite.HeldVolume => VolumeAttachedElsewhere(first, symptoms),
+            FailedPrerequisite.VolumeInUse => VolumeAttachedElsewhere(first, symptoms),
             FailedPrerequisite.BadVolume => BadVolume(first),
             FailedPrerequisite.Boot => FailedBoot(sameFailure, symptoms),
             _ => DisconnectedAgent(sameFailure),
@@ -48,14 +48,14 @@ internal static class SlotPrerequisites
     public static DiagnosedProblem? FindMissing(Symptoms symptoms)
     {
         var slots = symptoms.Slots.Where(slot => slot.State == SlotState.WithoutInstance).ToList();
-        var withoutInstance = slots.FindAll(slot => slot.Machine is null or { FirstBroken: FailedPrerequisite.Group });
+        var withoutInstance = slots.FindAll(slot => slot.Machine is null or { FirstFailure: FailedPrerequisite.Group });
         if (withoutInstance.Count > 0) return NotLaunched(withoutInstance, symptoms);
 
-        var booting = slots.FindAll(slot => slot.Machine!.FirstBroken == FailedPrerequisite.StillStarting);
+        var booting = slots.FindAll(slot => slot.Machine!.FirstFailure == FailedPrerequisite.StillStarting);
         if (booting.Count == 0) return null;
 
         var why = "a new instance takes a few minutes to attach its volume and register with ECS";
-        return new("booting", $"the instance of {Names(booting)} is still starting", why, WaitAndCheck, Page);
+        return new("booting", $"the instance of {Names(booting)} is still starting", why, WaitAndCheck, SlotLostPage);
     }
 
     private static DiagnosedProblem NotLaunched(List<SlotSymptoms> slots, Symptoms symptoms)
@@ -66,7 +66,7 @@ internal static class SlotPrerequisites
         var why = string.Join(
             "; ", reasons.DefaultIfEmpty("the instance or its zone was lost; Auto Scaling launches a new instance as soon as it can"));
         var refusedSlot = slots.Find(slot => slot.Machine?.Missing is { IsRefused: true });
-        if (refusedSlot is null) return new(NoInstance, what, why, WaitAndCheck, ZonePage);
+        if (refusedSlot is null) return new(NoInstance, what, why, WaitAndCheck, ZoneLostPage);
 
         var cause = refusedSlot.Machine!.Missing!;
         var remedy = cause switch
@@ -78,13 +78,13 @@ internal static class SlotPrerequisites
             { LacksCapacity: true } => FallbackTypesRemedy(refusedSlot, symptoms).Then(ReplaceZoneRemedy(refusedSlot, symptoms)),
             _ => ((Remedy)$"correct that cause, then run {Advice.ProvisionInfra}").Then(ReplaceZoneRemedy(refusedSlot, symptoms)),
         };
-        return new(NoInstance, what, why, remedy, ZonePage) { IsLasting = true };
+        return new(NoInstance, what, why, remedy, ZoneLostPage) { IsLasting = true };
     }
 
     private static Remedy FallbackTypesRemedy(SlotSymptoms slot, Symptoms symptoms)
     {
         var currentFallbacks = symptoms.Infra?.FallbackInstanceTypes ?? [];
-        var similarTypes = InstanceTypes.Like(slot.InstanceType).Take(MaxTypesAdvised).ToList();
+        var similarTypes = InstanceTypes.EquivalentsOf(slot.InstanceType).Take(MaxTypesAdvised).ToList();
         if (similarTypes.Count == 0 || symptoms.Infra?.FallbacksOf(slot.InstanceType) is [_, ..])
             return $"Auto Scaling keeps trying; if AWS expects the zone to recover, {WaitAndCheck}";
 
@@ -109,47 +109,47 @@ internal static class SlotPrerequisites
 
     private static DiagnosedProblem ImpairedInstance(List<SlotSymptoms> slots) => new(
         "instance-impaired", $"the instance of {Names(slots)} does not work", $"{slots[0].Machine!.Instance} fails EC2's status checks",
-        RefreshAdvice(slots), Page);
+        RefreshAdvice(slots), SlotLostPage);
 
     private static DiagnosedProblem NoVolume(List<SlotSymptoms> slots) => new(
         "no-volume", $"no volume for {Names(slots)}",
         "no volume has the slot's tag. If only the tag was removed, ProvisionInfra restores the tag. If the volume was deleted, "
             + "or discarded with WipeSlot --new-volume, ProvisionInfra creates an empty volume",
-        Advice.ProvisionInfra, Page);
+        Advice.ProvisionInfra, SlotLostPage);
 
     private static DiagnosedProblem SeveralVolumes(SlotSymptoms slot, Symptoms symptoms)
     {
         var volumes = slot.Machine!.Volumes.Select(volume => volume.Id).ToList();
         var why = $"{Words.List(volumes)} have the slot's tag, which can happen after restoring an EBS snapshot; "
             + $"{volumes[0]} is the oldest, and so probably the original";
-        var untag = DuplicateVolumes.Untag(volumes.Skip(1), symptoms.Infra?.Region);
+        var untag = DuplicateVolumes.UntagCommand(volumes.Skip(1), symptoms.Infra?.Region);
         Remedy remedy = $"first check which volume has the slot's latest data. If that is {volumes[0]}, "
             + $"remove the tag from the others as an administrator: {untag}; then run {Advice.Status}\n"
             + $"to use a restored volume instead, see {Advice.Docs("stack")}";
-        return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, Page);
+        return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, SlotLostPage);
     }
 
     private static DiagnosedProblem VolumeAttachedElsewhere(SlotSymptoms slot, Symptoms symptoms)
     {
         var volume = slot.Machine!.Volumes[0];
-        string[] force = volume.IsHolderRunning ? [] : ["--force"];
+        string[] force = volume.IsInstanceRunning ? [] : ["--force"];
         var detach = ShellCommand.Of($"aws ec2 detach-volume --volume-id {volume.Id}")
             .With([.. force, "--region", symptoms.Infra?.Region ?? "REGION"]);
-        var (instanceStateText, unmountStep) = volume.IsHolderRunning
+        var (instanceStateText, unmountStep) = volume.IsInstanceRunning
             ? ("which is running", "unmount the volume on that instance, and ")
             : ("which is not running but has not released the volume", "");
         Remedy remedy = $"{unmountStep}run this as an administrator: {detach}; then run {Advice.Status}\n"
-            + $"if the volume stays attached, give the slot a new, empty volume: {NewVolume(slot)}";
+            + $"if the volume stays attached, give the slot a new, empty volume: {NewVolumeAdvice(slot)}";
         var why = $"{volume.Id} is attached to {volume.AttachedInstance}, {instanceStateText}";
-        return new("volume-held", $"{slot.Name} cannot attach its volume", why, remedy, Page);
+        return new("volume-held", $"{slot.Name} cannot attach its volume", why, remedy, SlotLostPage);
     }
 
     private static DiagnosedProblem BadVolume(SlotSymptoms slot)
     {
         var machine = slot.Machine!;
         var why = machine.Volumes[0].IsImpaired ? $"EBS reports {machine.Volumes[0].Id} as impaired" : machine.BootFailure!;
-        Remedy remedy = $"to give the slot a new, empty volume without deleting the old one, run {NewVolume(slot)}";
-        return new(VolumeDamaged, $"{slot.Name} cannot use its volume", why, remedy, Page);
+        Remedy remedy = $"to give the slot a new, empty volume without deleting the old one, run {NewVolumeAdvice(slot)}";
+        return new(VolumeDamaged, $"{slot.Name} cannot use its volume", why, remedy, SlotLostPage);
     }
 
     private static DiagnosedProblem FailedBoot(List<SlotSymptoms> slots, Symptoms symptoms)
@@ -163,7 +163,7 @@ internal static class SlotPrerequisites
                 $"Route 53 may be temporarily unavailable, and the instance keeps trying to write its DNS record: {WaitAndCheck}",
             _ => (Remedy)RefreshAdvice(slots),
         };
-        return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, Page);
+        return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, SlotLostPage);
     }
 
     private static DiagnosedProblem DisconnectedAgent(List<SlotSymptoms> slots)
@@ -174,13 +174,14 @@ internal static class SlotPrerequisites
             : $"has not registered in {Words.RoundedDuration(machine.Age)}";
         var why = $"instance {machine.Instance} runs, but {state}, so ECS can neither start nor stop a task there";
         Remedy remedy = $"if the agent stays disconnected for more than a minute, run {RefreshAdvice(slots)}";
-        return new("agent-silent", $"the ECS agent of {Names(slots)} is not connected", why, remedy, Page);
+        return new("agent-silent", $"the ECS agent of {Names(slots)} is not connected", why, remedy, SlotLostPage);
     }
 
     private static Advice RefreshAdvice(List<SlotSymptoms> slots) =>
         Advice.RefreshInstances.With("--slot-to-refresh", string.Join('+', slots.Select(slot => slot.Name)));
 
-    private static Advice NewVolume(SlotSymptoms slot) => Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name).With("--new-volume");
+    private static Advice NewVolumeAdvice(SlotSymptoms slot) =>
+        Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name).With("--new-volume");
 
     private static string Names(IEnumerable<SlotSymptoms> slots) => Words.List(slots.Select(slot => slot.Name), MaxShown);
 }

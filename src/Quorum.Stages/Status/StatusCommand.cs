@@ -32,7 +32,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
     /// Enables the read cache, so that Status does not send the same request twice to build one screen. With <c>--watch</c>, the cache is
     /// cleared before each refresh.
     /// </summary>
-    public override bool SharesFacts => true;
+    public override bool UsesFactCache => true;
 
     protected override async Task ShowAsync(CommandRun run)
     {
@@ -47,10 +47,10 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
             // An interrupted command, such as a partial Destroy, may be the reason why the cluster cannot be read.
-            var works = await UnfinishedCommandsAsync(run);
-            if (works is []) throw;
+            var unfinished = await UnfinishedCommandsAsync(run);
+            if (unfinished is []) throw;
 
-            var problems = works.Select(ProblemList.Of).ToList();
+            var problems = unfinished.Select(ProblemList.Of).ToList();
             var cause = LostConnection.Explain(failure, run.Settings);
             string[] lines = [.. problems.Select(problem => $"{problem}."), cause.Message];
             var remedy = Remedy.Join(problems.Select(problem => problem.Next));
@@ -100,14 +100,14 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
 
         return await AwsFailures.OrElse<IReadOnlyList<WorkRecord>>(_ => [], async () =>
         {
-            var works = await context.UnderWay.ReadAsync(run.Cancellation) ?? [];
-            if (works is []) return works;
+            var unfinished = await context.UnfinishedWorkStore.ReadAsync(run.Cancellation) ?? [];
+            if (unfinished is []) return unfinished;
 
             var lockHolder = await context.Store.HolderAsync(context.Clock.Now, run.Cancellation);
-            if (lockHolder is null) return works;
+            if (lockHolder is null) return unfinished;
 
             throw new StageException(
-                $"{works[0]} is under way, {works[0].Origin}. The cluster cannot be read during this step of the command.",
+                $"{unfinished[0]} is under way, {unfinished[0].Origin}. The cluster cannot be read during this step of the command.",
                 $"wait, then run {Advice.Status}");
         });
     }
@@ -175,7 +175,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
                 status = await WithExpiriesAsync(status, cluster, run.Cancellation);
                 status = await WithMoveAndIlmProblemsAsync(status, cluster, run.Cancellation);
                 status = await WithSpotAsync(status, cluster, run.Cancellation);
-                return await LossInStatus.AddAsync(status, run.Context, run.Cancellation);
+                return await LostParameterCheck.AddAsync(status, run.Context, run.Cancellation);
             }
             catch (NoInstanceException noInstance)
             {

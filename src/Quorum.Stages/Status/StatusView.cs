@@ -15,11 +15,11 @@ namespace Quorum.Reporting;
 /// <summary>Prints the output of Status: the cluster's health, a table of the slots in each zone, and any problems.</summary>
 public static class StatusView
 {
-    private const int DigestShown = 12, HexShown = 8, ShardsShown = 8, AlarmsShown = 8;
+    private const int DigestLength = 12, ShortDigestLength = 8, ShardsShown = 8, AlarmsShown = 8;
 
     /// <summary>The minimum terminal width at which the cluster's UUID is shown.</summary>
-    private const int WideColumns = 110;
-    private const double DiskWarn = 80;
+    private const int WideLayoutWidth = 110;
+    private const double DiskWarnPercent = 80;
     private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
@@ -77,12 +77,12 @@ public static class StatusView
     private static List<string> ProblemLines(ClusterStatus status)
     {
         List<string> lines = status.Problem is { } problem
-            ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(Step)]
+            ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(FormatStep)]
             : [.. status.Room.SelectMany(tier => tier.Lines)];
         foreach (var other in status.OtherProblems)
         {
             lines.Add($"also: {other}");
-            lines.AddRange([.. other.Next.Select(Step).Except(lines)]);
+            lines.AddRange([.. other.Next.Select(FormatStep).Except(lines)]);
         }
 
         foreach (var due in status.Endings.Where(ending => ending.IsDue(status.At)))
@@ -90,19 +90,19 @@ public static class StatusView
             lines.Add($"due: {due.Describe(status.At)}");
 
             // Show how to renew the expiring item only if the cluster has no problem, because a renewal needs a working cluster.
-            if (status.Problem is null) lines.AddRange(due.Renewal.Select(Step));
+            if (status.Problem is null) lines.AddRange(due.Renewal.Select(FormatStep));
         }
 
         if (status.OnSpot.Count > 0)
         {
             lines.Add($"warning: {SpotSlots.Warning(status.OnSpot)}");
-            if (status.Problem is null) lines.AddRange(SpotSlots.NextStep.Select(Step));
+            if (status.Problem is null) lines.AddRange(SpotSlots.NextStep.Select(FormatStep));
         }
 
         foreach (var warning in status.IlmProblems)
         {
             lines.Add($"warning: {warning.What}");
-            if (status.Problem is null) lines.AddRange(warning.Remedy.Select(Step));
+            if (status.Problem is null) lines.AddRange(warning.Remedy.Select(FormatStep));
         }
 
         if (status.Move is { } move)
@@ -115,18 +115,20 @@ public static class StatusView
 
         return lines;
 
-        static string Step(string text) => $"  → {text}";
+        static string FormatStep(string text) => $"  → {text}";
     }
 
     private static IEnumerable<IRenderable> Parts(IAnsiConsole console, ClusterStatus status)
     {
         var screen = console.Profile;
-        var wide = screen.Width >= WideColumns;
+        var wide = screen.Width >= WideLayoutWidth;
         var colour = status.Health switch { HealthStatus.Green => Color.Green, HealthStatus.Yellow => Color.Yellow, _ => Color.Red };
         var copies = status.CopiesAreUnknown ? "copies unknown" : $"{status.Shards} copies, {status.UnassignedShards} unassigned";
         yield return new Paragraph($"{status.ClusterName}  ")
             .Append(status.Health.ToString().ToLowerInvariant(), new Style(colour))
-            .Append($"  master {Or(status.Master, "none")}  {copies}{(wide ? $"  uuid {Or(status.ClusterUuid, "unknown")}" : "")}\n");
+            .Append(
+                $"  master {OrDefault(status.Master, "none")}  {copies}"
+                    + $"{(wide ? $"  uuid {OrDefault(status.ClusterUuid, "unknown")}" : "")}\n");
         yield return FittingTable(status, screen);
         if (status.WithoutPrimary is { Count: > 0 } missing)
         {
@@ -162,19 +164,19 @@ public static class StatusView
     /// <summary>Returns the most detailed slot table that fits the terminal's width. A wider table would wrap its cells.</summary>
     private static Table FittingTable(ClusterStatus status, Profile screen)
     {
-        string[] expendable = ["Zone", "Digest", "Rev", "Heap", "Copies", "Roles", "Up", "Version"];
+        string[] optionalColumns = ["Zone", "Digest", "Rev", "Heap", "Copies", "Roles", "Up", "Version"];
         var options = new RenderOptions(screen.Capabilities, new Size(screen.Width, screen.Height));
         var tables =
-            from dropped in Enumerable.Range(0, expendable.Length + 1)
+            from hiddenColumns in Enumerable.Range(0, optionalColumns.Length + 1)
             from wide in (bool[])[true, false]
-            where wide ? dropped <= 1 : dropped >= 1
-            select Slots(status, wide, expendable[..dropped], screen.Capabilities.Unicode);
+            where wide ? hiddenColumns <= 1 : hiddenColumns >= 1
+            select Slots(status, wide, optionalColumns[..hiddenColumns], screen.Capabilities.Unicode);
         return tables.FirstOrDefault(table => ((IRenderable)table).Measure(options, short.MaxValue).Max <= screen.Width) ?? tables.Last();
     }
 
     /// <param name="wide">False for a compact table, with shorter values and no frame.</param>
-    /// <param name="dropped">The columns to omit. If the Zone column is omitted, each zone's name is shown as a heading row.</param>
-    private static Table Slots(ClusterStatus status, bool wide, string[] dropped, bool unicode)
+    /// <param name="hiddenColumns">The columns to omit. If the Zone column is omitted, each zone's name is shown as a heading row.</param>
+    private static Table Slots(ClusterStatus status, bool wide, string[] hiddenColumns, bool unicode)
     {
         var table = new Table().Border((wide, unicode) switch
         {
@@ -183,19 +185,19 @@ public static class StatusView
             (false, true) => TableBorder.Simple,
             _ => TableBorder.Ascii2,
         });
-        var marksVoters = !dropped.Contains("Roles") && status.Zones.SelectMany(zone => zone.Slots).Any(slot => slot.Votes);
+        var marksVoters = !hiddenColumns.Contains("Roles") && status.Zones.SelectMany(zone => zone.Slots).Any(slot => slot.Votes);
         if (marksVoters && !wide) table.Caption("* this node votes in master elections");
 
         var roles = wide ? "Roles (*voter)" : "Roles";
         string[] columns = ["Zone", "Slot", "State", roles, "Version", "Digest", "Rev", "Disk", "Heap", "Copies", "Up"];
-        foreach (var column in columns.Except(dropped))
+        foreach (var column in columns.Except(hiddenColumns))
             table.AddColumn(new TableColumn(column) { Padding = new Padding(wide ? 1 : 0, 0) }.NoWrap());
         foreach (var zone in status.Zones)
         {
-            if (dropped.Contains("Zone")) table.AddRow(new Text(zone.Name, new Style(decoration: Decoration.Bold)));
+            if (hiddenColumns.Contains("Zone")) table.AddRow(new Text(zone.Name, new Style(decoration: Decoration.Bold)));
             foreach (var (index, slot) in zone.Slots.Index())
                 table.AddRow(new[] { new Text(index == 0 ? zone.Name : "") }.Concat(Cells(slot, wide, status.CopiesAreUnknown))
-                    .Where((_, column) => !dropped.Contains(columns[column])));
+                    .Where((_, column) => !hiddenColumns.Contains(columns[column])));
         }
         return table;
     }
@@ -209,18 +211,18 @@ public static class StatusView
             new(wide ? slot.Name : $" {slot.Name}"),
             slot switch
             {
-                { InCluster: false } => new(Or(slot.TaskStatus.ToLowerInvariant(), "absent"), new Style(Color.Red)),
+                { InCluster: false } => new(OrDefault(slot.TaskStatus.ToLowerInvariant(), "absent"), new Style(Color.Red)),
                 { IsMaster: true } => new("master", new Style(Color.Green)),
                 _ => new("joined", new Style(Color.Green)),
             },
             new(Roles(slot, wide) + (slot.Votes ? "*" : "")),
             new(slot.Version),
-            new(digest[..Math.Min(digest.Length, wide ? DigestShown : HexShown)]),
+            new(digest[..Math.Min(digest.Length, wide ? DigestLength : ShortDigestLength)]),
             // Show only the task definition's revision number, because its family name repeats the slot's name.
             new(slot.Revision.Split(':')[^1]),
             new(
                 slot.DiskUsedPercent is { } disk ? string.Create(CultureInfo.InvariantCulture, $"{disk:0} %") : "",
-                new Style(slot.DiskUsedPercent >= DiskWarn ? Color.Yellow : Color.Default)),
+                new Style(slot.DiskUsedPercent >= DiskWarnPercent ? Color.Yellow : Color.Default)),
             new(slot.HeapUsedPercent is { } heap ? $"{heap} %" : ""),
             new(copiesAreUnknown ? "?" : $"{slot.Copies}"),
             new(wide ? up : up.Replace(" ", "", StringComparison.Ordinal)),
@@ -236,5 +238,5 @@ public static class StatusView
         return string.Join('+', wide ? main : main.Take(1));
     }
 
-    private static string Or(string text, string otherwise) => text.Length > 0 ? text : otherwise;
+    private static string OrDefault(string text, string otherwise) => text.Length > 0 ? text : otherwise;
 }

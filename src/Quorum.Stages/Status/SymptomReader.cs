@@ -64,20 +64,20 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             Infra = context.Settings.Infra,
             EcsReadError = EcsReadError,
             BootstrappedUuid = await site.Store.ReadBootstrappedAsync(cancellation),
-            Uuid = uuid,
+            CurrentUuid = uuid,
             WhyUnreachable = observation.Nodes.Error ?? observation.Coordination.Error ?? "",
             Health = observation.Health.Value?.Status ?? HealthStatus.Unavailable,
-            Members = observation.Health.Value?.NumberOfNodes,
-            Partial = whyPartial,
-            Unfinished = unfinished,
+            MemberCount = observation.Health.Value?.NumberOfNodes,
+            WhyNodeListPartial = whyPartial,
+            UnfinishedChanges = unfinished,
             Constrained = ecs.Unread is null ? await FindConstrainedIndexAsync(observation, record, cancellation) : null,
             Unassigned = await ReadUnassignedShardsAsync(observation.Shards.Value ?? [], cancellation),
             UnfinishedRepairs = await ReadUnfinishedRepairsAsync(uuid, observation, cancellation),
-            ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyIndicesAsync(cancellation) : [],
-            Expiring = expiring,
-            Expired = expected.Tls && ecs.Unread is null ? await ReadExpiredCertificatesAsync(ecs, cancellation) : null,
+            ReadOnlyIndices = slots.Any(slot => slot.IsDiskFull) ? await ReadOnlyIndicesAsync(cancellation) : [],
+            ExpiringCertificates = expiring,
+            ExpiredCertificates = expected.Tls && ecs.Unread is null ? await ReadExpiredCertificatesAsync(ecs, cancellation) : null,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
-            WithPreviousCa = await NodesTrustingPreviousCaAsync(observation, cancellation),
+            NodesWithPreviousCa = await NodesTrustingPreviousCaAsync(observation, cancellation),
         };
     }
 
@@ -116,7 +116,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var view = new RollView(observed, goal, RollPolicies.For(context.Settings));
         return lacksCopies
             ? PlacementRules.FindUnderReplicated(view)
-            : PlacementRules.Find(view, goal.All - AlreadyRestartedSlots(record));
+            : PlacementRules.FindConstrained(view, goal.All - AlreadyRestartedSlots(record));
     }
 
     /// <summary>Returns the slots that an unfinished roll has restarted already.</summary>
@@ -142,7 +142,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         SlotOutputs slot, SlotService? service, SmokeObservation observation, CancellationToken cancellation)
     {
         var member = observation.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
-        var known = new SlotSymptoms(slot.Name, SlotState.In)
+        var known = new SlotSymptoms(slot.Name, SlotState.Joined)
         {
             IsMasterEligible = slot.MasterEligible,
             Zone = slot.Zone,
@@ -161,32 +161,32 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var failure = FailureOf(service);
         var age = observation.At - (service.Task?.StartedAt ?? observation.At);
         var isWithinJoinBudget = age <= RollPolicies.For(context.Settings).JoinBudget;
-        var stateWithoutFailure = isWithinJoinBudget ? SlotState.Starting : SlotState.Outside;
+        var stateWithoutFailure = isWithinJoinBudget ? SlotState.Starting : SlotState.NotJoined;
         var state = failure is null ? stateWithoutFailure : SlotState.Failing;
         return known with
         {
             State = state,
             Cause = failure ?? joinFailure.Cause,
             DataClusterUuid = rootResponse is { Formed: true } ? rootResponse.ClusterUuid : joinFailure.DataClusterUuid,
-            IsEmpty = joinFailure.IsEmpty,
+            HasNeverJoined = joinFailure.IsEmpty,
             Machine = await new MachineReader(context, cancellation).ReadIfVolumeImpairedAsync(slot),
-            MoreMemory = failure is not null && SlotFailure.IsOutOfMemory(service) ? await MoreMemoryAsync(slot, cancellation) : null,
+            MemoryRemedy = failure is not null && SlotFailure.IsOutOfMemory(service) ? await MemoryRemedyAsync(slot, cancellation) : null,
         };
     }
 
     /// <returns>Advice to use a larger instance type. Null if that would not help, as with a node in a local container.</returns>
-    private async Task<Remedy?> MoreMemoryAsync(SlotOutputs slot, CancellationToken cancellation)
+    private async Task<Remedy?> MemoryRemedyAsync(SlotOutputs slot, CancellationToken cancellation)
     {
         var infra = context.Settings.Infra;
         var declaredType = infra.Slots.FirstOrDefault(each => each.Name == slot.Name)?.InstanceType;
         if (declaredType is null || context.Settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" }) return null;
 
-        var currentType = (await cluster.Site.TypesAsync(cancellation))[slot.Name].FirstOrDefault(declaredType);
+        var currentType = (await cluster.Site.InstanceTypesAsync(cancellation))[slot.Name].FirstOrDefault(declaredType);
         if (TaskDefinitionSpec.MemoryMiB(declaredType) > TaskDefinitionSpec.MemoryMiB(currentType))
             return $"your profile already specifies the larger instance type {declaredType}; to apply it, run {Advice.Deploy}";
 
         var (setting, file) = (GroupDefault.TypeSettingOf(infra, slot.Group), ParameterFile.For(context.Settings.Profile));
-        var larger = InstanceTypes.Larger(currentType) ?? "a type with more memory";
+        var larger = InstanceTypes.NextLarger(currentType) ?? "a type with more memory";
         return $"set {setting} to {larger} in {file}, then run {Advice.Deploy}";
     }
 
@@ -201,10 +201,10 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return known with
         {
             IsYoungest = member == lastStarted,
-            IsFull = holdsShards && disk is not null && DiskWatermark.Low(observation.Settings.Value).IsReachedOn(disk),
-            IsOnAFolder = member.IsOnAFolder,
-            IsGrowing = disk?.DiskTotalBytes < MinGrownDiskFraction * volumeBytes,
-            SizeSetting = sizingGroup?.Name,
+            IsDiskFull = holdsShards && disk is not null && DiskWatermark.Low(observation.Settings.Value).IsReachedOn(disk),
+            UsesLocalFolder = member.IsOnAFolder,
+            IsResizePending = disk?.DiskTotalBytes < MinGrownDiskFraction * volumeBytes,
+            SizingGroup = sizingGroup?.Name,
         };
     }
 
@@ -266,8 +266,8 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var copies = lost.Take(MaxShardsSearched).ToList();
         var searches = await Task.WhenAll(
             copies.Select(copy => client.DiagnosePrimaryAsync(copy.Index, copy.Shard, cancellation)));
-        var found = copies.Zip(searches).Where(shard => shard.Second.StaleCopyNodes is not null);
-        return [.. found.Select(shard => $"{shard.Second.StaleCopyNodes} has an outdated copy of {shard.First.ShardName}")];
+        var found = copies.Zip(searches).Where(shard => shard.Second.StaleCopyNode is not null);
+        return [.. found.Select(shard => $"{shard.Second.StaleCopyNode} has an outdated copy of {shard.First.ShardName}")];
     }
 
     /// <summary>
@@ -314,7 +314,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         if (login is null) return [];
 
         var replacedCas = new ReplacedCas(login.CaPem);
-        var addresses = observation.Trusted.Where(node => node.Value.Any(replacedCas.Include)).Select(node => node.Key);
+        var addresses = observation.Trusted.Where(node => node.Value.Any(replacedCas.Contains)).Select(node => node.Key);
         var names = addresses.Select(address => observation.Roots[address].Value?.Name ?? address);
         return [.. names.Order(StringComparer.Ordinal)];
     }

@@ -20,7 +20,7 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public string? BootstrappedUuid { get; init; }
 
     /// <summary>The cluster UUID that Elasticsearch reports now, or null if no elected master was found.</summary>
-    public string? Uuid { get; init; }
+    public string? CurrentUuid { get; init; }
 
     /// <summary>Why no master was found.</summary>
     public string WhyUnreachable { get; init; } = "";
@@ -28,19 +28,19 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public HealthStatus Health { get; init; }
 
     /// <summary>The number of nodes that the master reports, or null if unknown.</summary>
-    public int? Members { get; init; }
+    public int? MemberCount { get; init; }
 
     /// <summary>
     /// The reason why Elasticsearch returned an incomplete node list, or null if the list is complete. A slot that is missing from an
     /// incomplete list may still be in the cluster.
     /// </summary>
-    public string? Partial { get; init; }
+    public string? WhyNodeListPartial { get; init; }
 
     /// <summary>Another run holds the lock.</summary>
     public bool IsBeingChanged { get; init; }
 
     /// <summary>The changes that an earlier run left unfinished, and that a deployment will finish.</summary>
-    public IReadOnlyList<string> Unfinished { get; init; } = [];
+    public IReadOnlyList<string> UnfinishedChanges { get; init; } = [];
 
     /// <summary>Elasticsearch's allocation explanations for unassigned shards, with primaries first.</summary>
     public IReadOnlyList<UnassignedShards> Unassigned { get; init; } = [];
@@ -52,19 +52,19 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public IReadOnlyList<string> UnfinishedRepairs { get; init; } = [];
 
     /// <summary>Indices that a full disk has blocked.</summary>
-    public IReadOnlyList<string> ReadOnly { get; init; } = [];
+    public IReadOnlyList<string> ReadOnlyIndices { get; init; } = [];
 
     /// <summary>A description of the certificates that expire soon, or null if there are none.</summary>
-    public string? Expiring { get; init; }
+    public string? ExpiringCertificates { get; init; }
 
     /// <summary>The certificates that have expired according to the dates in SSM, and the next step. Null if none has expired.</summary>
-    public (string What, Remedy WayOut)? Expired { get; init; }
+    public (string What, Remedy WayOut)? ExpiredCertificates { get; init; }
 
     /// <summary>The current step of a secret rotation, or null if no rotation is in progress.</summary>
     public RotationStep? Rotation { get; init; }
 
     /// <summary>The nodes that trust a CA that has been replaced.</summary>
-    public IReadOnlyList<string> WithPreviousCa { get; init; } = [];
+    public IReadOnlyList<string> NodesWithPreviousCa { get; init; } = [];
 }
 
 /// <param name="IsLost">No node of the cluster has a copy.</param>
@@ -91,7 +91,7 @@ internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shar
     public static bool IsSecurity(string index) => index.StartsWith(".security-7", StringComparison.Ordinal);
 }
 
-internal enum SlotState { In, Stopped, WithoutInstance, Failing, Starting, Outside, Unknown }
+internal enum SlotState { Joined, Stopped, WithoutInstance, Failing, Starting, NotJoined, Unknown }
 
 internal sealed record SlotSymptoms(string Name, SlotState State)
 {
@@ -111,7 +111,7 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     public SlotMachine? Machine { get; init; }
 
     /// <summary>Advice on giving the slot more memory. Null unless the slot keeps running out of memory.</summary>
-    public Remedy? MoreMemory { get; init; }
+    public Remedy? MemoryRemedy { get; init; }
 
     /// <summary>True if the slot is stopped and has no ECS service.</summary>
     public bool LacksService { get; init; }
@@ -123,23 +123,23 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     public string? DataClusterUuid { get; init; }
 
     /// <summary>True if the slot's node reports that it has never been in a cluster.</summary>
-    public bool IsEmpty { get; init; }
+    public bool HasNeverJoined { get; init; }
 
     /// <summary>True for the data node that started last.</summary>
     public bool IsYoungest { get; init; }
 
     /// <summary>True if the slot's disk usage is above the low watermark.</summary>
-    public bool IsFull { get; init; }
+    public bool IsDiskFull { get; init; }
 
     /// <summary>True if the slot's volume is a folder on this machine's disk.</summary>
-    public bool IsOnAFolder { get; init; }
+    public bool UsesLocalFolder { get; init; }
 
     /// <summary>The size of the slot's volume in GiB.</summary>
     public int VolumeSize { get; init; }
 
     /// <summary>True if the slot's file system has not yet grown to the size of its volume.</summary>
-    public bool IsGrowing { get; init; }
+    public bool IsResizePending { get; init; }
 
     /// <summary>The node group that sets the slot's volume size, or null if the <c>VolumeSize</c> parameter sets it.</summary>
-    public string? SizeSetting { get; init; }
+    public string? SizingGroup { get; init; }
 }

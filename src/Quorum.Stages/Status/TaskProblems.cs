@@ -13,7 +13,7 @@ internal static class TaskProblems
         var slots = SlotsIn(symptoms, SlotState.Stopped).FindAll(slot => !slot.LacksService);
         if (slots.Count == 0) return null;
 
-        var noMasterSuffix = symptoms.Uuid is null ? ", and there is no master" : "";
+        var noMasterSuffix = symptoms.CurrentUuid is null ? ", and there is no master" : "";
         var what = $"{Names(slots)} stopped{noMasterSuffix}";
         Remedy remedy = $"to start the slots with the deployed configuration, run {Advice.StartSlots}";
         return new("stopped", what, "ECS is not set to run a task in these slots", remedy, SlotPage);
@@ -43,7 +43,7 @@ internal static class TaskProblems
         var slot = SlotsIn(symptoms, SlotState.Failing).FirstOrDefault();
         if (slot is null) return null;
 
-        if (slot.MoreMemory is { } memoryRemedy)
+        if (slot.MemoryRemedy is { } memoryRemedy)
             return new("out-of-memory", $"{slot.Name} runs out of memory", $"{slot.Cause}", memoryRemedy, SlotPage) { IsLasting = true };
 
         // A file system that has shut down after an I/O error must be remounted.
@@ -64,7 +64,7 @@ internal static class TaskProblems
 
     public static DiagnosedProblem? NotJoined(Symptoms symptoms)
     {
-        var slot = SlotsIn(symptoms, SlotState.Outside).FirstOrDefault();
+        var slot = SlotsIn(symptoms, SlotState.NotJoined).FirstOrDefault();
         if (slot is null) return null;
 
         var why = slot.Cause ?? "the node's latest log lines show no cause";

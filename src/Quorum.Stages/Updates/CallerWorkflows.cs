@@ -47,12 +47,12 @@ internal sealed partial class CallerWorkflows
     public List<FileEdit> Edits(TemplateLock? newTemplate)
     {
         var edits = new List<FileEdit>();
-        var called = new HashSet<string>();
+        var calledWorkflows = new HashSet<string>();
         foreach (var file in CallersIn(_repositoryRoot))
         {
             var text = File.ReadAllText(file);
             var calls = CallsForThisCluster(file, text);
-            called.UnionWith(calls.Select(call => call.Workflow));
+            calledWorkflows.UnionWith(calls.Select(call => call.Workflow));
             if (calls.Count > 0 && DefaultBranch.Warning(_clusterRoot, file, text) is { } branchWarning) Warnings.Add(branchWarning);
 
             var edited = WithTemplateChanges(file, WithProductionGates(file, WithCommits(text, calls, newTemplate)), newTemplate, edits);
@@ -61,7 +61,7 @@ internal sealed partial class CallerWorkflows
 
         foreach (var file in MisplacedFiles)
         {
-            if (MoveToRepositoryRoot(file, called, newTemplate) is not { } move) continue;
+            if (MoveToRepositoryRoot(file, calledWorkflows, newTemplate) is not { } move) continue;
 
             var edited = WithTemplateChanges(move.File, move.Text, newTemplate, edits);
             edits.Add(move with { Text = edited });
@@ -73,7 +73,7 @@ internal sealed partial class CallerWorkflows
     /// <summary>
     /// The prefix that distinguishes this cluster's workflow files, runs and concurrency groups from others in the repository.
     /// </summary>
-    private string Prefix => $"{NonWordCharacters().Replace(_folder, "-").Trim('-')}-";
+    private string ClusterPrefix => $"{NonWordCharacters().Replace(_folder, "-").Trim('-')}-";
 
     /// <summary>
     /// Returns the root of the git repository that contains the cluster's folder, or the folder itself if there is no repository.
@@ -123,14 +123,14 @@ internal sealed partial class CallerWorkflows
     /// Returns an edit that moves a workflow from the cluster's subfolder to the repository's top-level <c>.github/workflows</c>. Returns
     /// null if the file is not moved.
     /// </summary>
-    /// <param name="called">The reusable workflows that the top-level workflows already call for this cluster. A file that calls one of
-    /// them is a duplicate, and is not moved.</param>
-    private FileEdit? MoveToRepositoryRoot(string file, HashSet<string> called, TemplateLock? newTemplate)
+    /// <param name="calledWorkflows">The reusable workflows that the top-level workflows already call for this cluster.
+    /// A file that calls one of them is a duplicate, and is not moved.</param>
+    private FileEdit? MoveToRepositoryRoot(string file, HashSet<string> calledWorkflows, TemplateLock? newTemplate)
     {
         var text = File.ReadAllText(file).ReplaceLineEndings("\n");
         var calls = Calls(file, text);
-        var destination = Path.Combine(RootWorkflowsFolder, $"{Prefix}{Path.GetFileName(file)}");
-        if (File.Exists(destination) || calls.Any(call => called.Contains(call.Workflow)))
+        var destination = Path.Combine(RootWorkflowsFolder, $"{ClusterPrefix}{Path.GetFileName(file)}");
+        if (File.Exists(destination) || calls.Any(call => calledWorkflows.Contains(call.Workflow)))
         {
             Warnings.Add(
                 $"GitHub does not run {file}, because it is in a subfolder. Update did not move it to {RootWorkflowsFolder}, "
@@ -225,7 +225,8 @@ internal sealed partial class CallerWorkflows
     private string WithTemplateChanges(string file, string text, TemplateLock? newTemplate, List<FileEdit> edits)
     {
         var name = Path.GetFileName(file);
-        var template = $".github/workflows/{(name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..] : name)}";
+        var template =
+            $".github/workflows/{(name.StartsWith(ClusterPrefix, StringComparison.Ordinal) ? name[ClusterPrefix.Length..] : name)}";
         if (TemplateVersion is null || newTemplate is null || !newTemplate.Files.TryGetValue(template, out var newText)) return text;
         if (!TemplateVersion.Files.TryGetValue(template, out var oldText) || CallsForThisCluster(file, text) is not [var call, ..])
             return text;
@@ -291,7 +292,7 @@ internal sealed partial class CallerWorkflows
     /// </summary>
     private string ForRepositoryRoot(string text)
     {
-        text = NameOrGroup().Replace(text, name => $"{name.Value}{Prefix}");
+        text = NameOrGroup().Replace(text, name => $"{name.Value}{ClusterPrefix}");
         if (text.Contains("paths", StringComparison.Ordinal)) return text;
 
         var pattern = JsonSerializer.Serialize($"{_folder}/**");

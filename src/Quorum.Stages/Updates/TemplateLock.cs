@@ -38,8 +38,10 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
     /// <summary>Returns the Quorum release that wrote this lock file.</summary>
     public Version Release()
     {
-        var written = VersionNumber().Match(Files.GetValueOrDefault("Directory.Build.props", ""));
-        return Version.TryParse(written.Value, out var release) && release > FirstReleaseWithLockFile ? release : FirstReleaseWithLockFile;
+        var versionMatch = VersionNumber().Match(Files.GetValueOrDefault("Directory.Build.props", ""));
+        return Version.TryParse(versionMatch.Value, out var release) && release > FirstReleaseWithLockFile
+            ? release
+            : FirstReleaseWithLockFile;
     }
 
     /// <exception cref="StageException">The file is damaged.</exception>

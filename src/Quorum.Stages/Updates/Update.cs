@@ -8,14 +8,14 @@ namespace Quorum.Updates;
 /// Updates the files that Quorum generated in a team's repository, such as build.sh, to match the installed Quorum packages. It preserves
 /// the team's edits.
 /// </summary>
-/// <param name="packaged">The folder with the new version's template.lock.json. The default is the "template" folder next to the build's
-/// executable.</param>
-internal sealed partial class Update(string root, string? packaged = null)
+/// <param name="packagedFolder">The folder with the new version's template.lock.json. The default is the "template" folder
+/// next to the build's executable.</param>
+internal sealed partial class Update(string root, string? packagedFolder = null)
 {
     /// <summary>The Quorum release that is assumed to have created a repository that has no template lock file.</summary>
     private static readonly Version ReleaseWithoutLockFile = new(1, 0, 0);
 
-    private readonly string _templateFolder = packaged ?? Path.Combine(AppContext.BaseDirectory, "template");
+    private readonly string _templateFolder = packagedFolder ?? Path.Combine(AppContext.BaseDirectory, "template");
 
     private string PackagedLockFile => Path.Combine(_templateFolder, "template.lock.json");
 

@@ -10,14 +10,14 @@ internal static class VerificationExtensions
 {
     extension(StageContext context)
     {
-        public UpgradeCheck Versions => context.Part(() => new UpgradeCheck(context));
+        public UpgradeCheck VersionCheck => context.GetOrCreate(() => new UpgradeCheck(context));
 
         /// <summary>Checks which account the credentials belong to. The result is cached for the run.</summary>
         /// <returns>A name and value to show in the stage's result.</returns>
         /// <exception cref="StageException">The credentials do not belong to the account that the settings specify.</exception>
         public async Task<KeyValuePair<string, string>> CheckAccountAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
         {
-            var account = context.Part(() => new CheckedAccount());
+            var account = context.GetOrCreate(() => new CheckedAccount());
             if (account.Fact is { } known) return known;
 
             var caller = await VerifyReader.ReadCallerAsync(context.Aws, context.Settings, cancellation);

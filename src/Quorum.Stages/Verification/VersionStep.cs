@@ -16,10 +16,11 @@ internal sealed record VersionStep(QuorumSettings Settings, IReadOnlyList<string
         var allowed = Settings.KnownVersions.Require(RunningVersions, TargetVersion, Settings.AllowVersions);
         if (AreOfKeptVolumes) RequireASnapshotToBePossible();
 
-        var byName = allowed.Count == 0 ? "" : $", explicitly allowed: {string.Join(", ", allowed)}";
+        var allowedSuffix = allowed.Count == 0 ? "" : $", explicitly allowed: {string.Join(", ", allowed)}";
         return new(
             "upgrade",
-            $"{(RunningVersions.Count == 0 ? "no running version" : string.Join(" and ", RunningVersions))} → {TargetVersion}{byName}");
+            $"{(RunningVersions.Count == 0 ? "no running version" : string.Join(" and ", RunningVersions))} → "
+                + $"{TargetVersion}{allowedSuffix}");
     }
 
     private void RequireASnapshotToBePossible()

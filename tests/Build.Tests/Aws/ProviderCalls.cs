@@ -74,13 +74,14 @@ internal static class ProviderCalls
         Parameter ssm PutParameter insecureValue=Value
         """;
 
-    private static readonly Dictionary<string, string[]> Rows = Table.ReplaceLineEndings("\n").Replace("\n  ", " ").Split('\n')
+    private static readonly Dictionary<string, string[]> RowsByType = Table.ReplaceLineEndings("\n").Replace("\n  ", " ").Split('\n')
         .Select(line => line.Split(' ')).ToDictionary(words => words[0]);
 
     /// <param name="type">The Pulumi resource type, e.g. <c>aws:ec2/vpc:Vpc</c>.</param>
     public static IEnumerable<string> Problems(string type, JsonObject inputs)
     {
-        if (Rows.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var apiPath, .. var rest]) return [$"{type} has no row"];
+        if (RowsByType.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var apiPath, .. var rest])
+            return [$"{type} has no row"];
         var memberOverrides = rest.Select(word => word.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
         if (service == "ec2") memberOverrides["tags"] = "/CreateTags.Tags";
         return inputs.SelectMany(input => Check(input.Key, $"{apiPath}.{input.Key}", input.Value!));

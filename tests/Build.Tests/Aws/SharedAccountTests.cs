@@ -57,7 +57,7 @@ public sealed partial class SharedAccountTests
     {
         var guide = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-started", "getting-to-aws.md"));
         var file = $".nuke/parameters.{profile}.json";
-        var options = Options().Match(guide, guide.IndexOf($"In `{file}`:", StringComparison.Ordinal)).Groups[1].Value
+        var options = OptionsPattern().Match(guide, guide.IndexOf($"In `{file}`:", StringComparison.Ordinal)).Groups[1].Value
             .Replace("OWNER@OWNER-ID/NAME@ID", AwsAccount.Repository, StringComparison.Ordinal)
             .Replace("YOUR-STATE/OWNER/NAME", "quorum-state/octo-org/octo-repo", StringComparison.Ordinal);
         var parameters = JsonNode.Parse(File.ReadAllText(copy.At(file)))!;
@@ -67,5 +67,5 @@ public sealed partial class SharedAccountTests
     }
 
     [GeneratedRegex("\"InfraOptions\": ({[^}]*})")]
-    private static partial Regex Options();
+    private static partial Regex OptionsPattern();
 }

@@ -39,7 +39,7 @@ public sealed class CompanyOptionTests
     [MemberData(nameof(InvalidOptions))]
     public void Option_PastALimit_IsRefusedWithItsPlace(string members, string reason)
     {
-        var problem = Assert.Single(GivenSettings.AllProblems(InAFile(members)));
+        var problem = Assert.Single(GivenSettings.AllProblems(InputWithOptions(members)));
 
         Assert.Contains(reason, $"{problem.Value}: {problem.Right}");
         Assert.True(problem.Place?.IsFile);
@@ -48,7 +48,8 @@ public sealed class CompanyOptionTests
     [Fact]
     public void Tags_InAFile_ReachThePulumiProgramAsWritten()
     {
-        var config = GivenSettings.Read(InAFile(""" "tags": { "Cost  Center": 4711, "a=b": "c+kmsKey=own d", "Zoë": "" } """)).Infra;
+        var config = GivenSettings.Read(
+            InputWithOptions(""" "tags": { "Cost  Center": 4711, "a=b": "c+kmsKey=own d", "Zoë": "" } """)).Infra;
 
         var programConfig = InfraConfig.FromKeys(config.ToKeys().ToDictionary().GetValueOrDefault);
 
@@ -62,22 +63,22 @@ public sealed class CompanyOptionTests
         var random = new Random(71);
         for (var round = 0; round < 500; round++)
         {
-            var (key, value, separator) = (Noise(), Noise(), " ;,+"[round % 4]);
+            var (key, value, separator) = (RandomText(), RandomText(), " ;,+"[round % 4]);
             var text = $"natGateways=one{separator}tags={{{Quote(key)}: {Quote(value)}}}{separator}bastion=false";
 
             var config = defaults.WithInfraOptions(InfraOptions.Merge([text])).Infra;
 
             Assert.Equal((new(key, value), "one", false, "aws"), (config.Tags.Single(), config.NatGateways, config.Bastion, config.KmsKey));
-            var failure = Record.Exception(() => defaults.WithInfraOptions(text[..random.Next(text.Length)] + Noise()));
+            var failure = Record.Exception(() => defaults.WithInfraOptions(text[..random.Next(text.Length)] + RandomText()));
             Assert.True(failure is null or InputException, $"{failure}");
         }
 
-        string Noise() => string.Concat(random.GetItems(Pieces, random.Next(8)));
+        string RandomText() => string.Concat(random.GetItems(Pieces, random.Next(8)));
         static string Quote(string text) => $"\"{text.Replace(@"\", @"\\").Replace("\"", "\\\"")}\"";
     }
 
     private static string Tags(string key, string value) =>
         $"\"tags\": {JsonSerializer.Serialize(new Dictionary<string, string> { [key] = value })}";
 
-    private static BuildInput InAFile(string members) => TestInput.Read("", "", $$"""{ "InfraOptions": { {{members}} } }""");
+    private static BuildInput InputWithOptions(string members) => TestInput.Read("", "", $$"""{ "InfraOptions": { {{members}} } }""");
 }

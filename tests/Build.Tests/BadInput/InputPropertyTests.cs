@@ -82,9 +82,12 @@ public sealed class InputPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Read_ADamagedFile_KeepsItsDryRunOrIsRefusedWithItsLine()
     {
-        const string whole = "{\n\"DryRun\": \"yes\",\n\"VolumeSize\": 300,\n\"InfraOptions\": { \"natGateways\": [\"one\"] }\n}";
+        const string validJson = "{\n\"DryRun\": \"yes\",\n\"VolumeSize\": 300,\n\"InfraOptions\": { \"natGateways\": [\"one\"] }\n}";
         var damaged = Gen.Select(
-            Gen.Int[0, whole.Length - 2], Gen.Int[0, 2], Noise, (position, cut, put) => whole.Remove(position, cut).Insert(position, put));
+            Gen.Int[0, validJson.Length - 2],
+            Gen.Int[0, 2],
+            Noise,
+            (position, cut, put) => validJson.Remove(position, cut).Insert(position, put));
         Assert.All(Generate(damaged.Where(text => !text.Contains("//", StringComparison.Ordinal))), text =>
         {
             var input = TestInput.Read("", "", text);

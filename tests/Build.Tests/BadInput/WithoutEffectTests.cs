@@ -16,7 +16,7 @@ public sealed class WithoutEffectTests
     private const string ProfileWithoutGroups = """{ "InfraOptions": { "dedicatedMasters": true, "volumeIops": 4000 } }""";
 
     /// <summary>Two non-default values for each setting.</summary>
-    private static readonly Dictionary<string, string[]> Values = new()
+    private static readonly Dictionary<string, string[]> ValuesBySetting = new()
     {
         ["SlotsPerZone"] = ["3", "4"],
         ["SlotInstanceType"] = ["m6i.xlarge", "m6i.2xlarge"],
@@ -27,7 +27,7 @@ public sealed class WithoutEffectTests
         ["masterVolumeSize"] = ["30", "40"],
     };
 
-    private static readonly string[] OwnValues =
+    private static readonly string[] GroupOverrides =
     [
         "\"PerZone\": 1", "\"InstanceType\": \"r6i.large\"", "\"VolumeSize\": 50", "\"VolumeIops\": 3000",
         "\"VolumeThroughput\": 125",
@@ -37,14 +37,14 @@ public sealed class WithoutEffectTests
     public void Values_OfThisTest_AreAllThatShapeASlot()
     {
         var config = GivenSettings.Read(TestInput.Read("", "", ProfileWithoutGroups)).Infra;
-        var texts = Values.Values.SelectMany(values => values).Append("false").ToList();
+        var texts = ValuesBySetting.Values.SelectMany(values => values).Append("false").ToList();
 
         var slotSettingNames = InfraConfigKeys.All
             .Where(key => key.Name is not ("nodeGroups" or "region" or "zoneLetters"))
-            .Where(key => texts.Any(text => key.Set(config, text) is { } other && Slots(other) != Slots(config)))
+            .Where(key => texts.Any(text => key.Set(config, text) is { } other && SlotsAsJson(other) != SlotsAsJson(config)))
             .Select(key => Setting.OfKey(key.Name)?.Parameter ?? key.Name);
 
-        Assert.Equal(Values.Keys.Append("dedicatedMasters").Order(), slotSettingNames.Order());
+        Assert.Equal(ValuesBySetting.Keys.Append("dedicatedMasters").Order(), slotSettingNames.Order());
     }
 
     [Fact]
@@ -54,9 +54,9 @@ public sealed class WithoutEffectTests
         var verdicts = new HashSet<(string, bool)>();
         foreach (var groups in Layouts())
         {
-            foreach (var (name, values) in Values)
+            foreach (var (name, values) in ValuesBySetting)
             {
-                var slots = values.Select(value => Slots(GivenSettings.Read(InputFromFile(groups, name, value)).Infra));
+                var slots = values.Select(value => SlotsAsJson(GivenSettings.Read(InputFromFile(groups, name, value)).Infra));
                 var hasEffect = slots.Distinct().Count() > 1;
                 verdicts.Add((name, hasEffect));
 
@@ -69,7 +69,7 @@ public sealed class WithoutEffectTests
             }
         }
 
-        Assert.Equal(Values.Count * 2, verdicts.Count);
+        Assert.Equal(ValuesBySetting.Count * 2, verdicts.Count);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class WithoutEffectTests
     /// <summary>Returns the layout without NodeGroups, and combinations of groups that set none, one or all of their values.</summary>
     private static IEnumerable<string> Layouts()
     {
-        string[] groupBodies = ["", string.Join(',', OwnValues), "\"Count\": 3", .. OwnValues];
+        string[] groupBodies = ["", string.Join(',', GroupOverrides), "\"Count\": 3", .. GroupOverrides];
         yield return "null";
         foreach (var data in groupBodies)
         {
@@ -158,5 +158,5 @@ public sealed class WithoutEffectTests
         }
     }
 
-    private static string Slots(InfraConfig config) => JsonSerializer.Serialize(config.Slots);
+    private static string SlotsAsJson(InfraConfig config) => JsonSerializer.Serialize(config.Slots);
 }

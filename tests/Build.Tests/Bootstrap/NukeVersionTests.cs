@@ -21,7 +21,7 @@ public sealed class NukeVersionTests
 
     [Fact]
     public void Process_ThatLoadsTheBuild_HasTheVersionOfTheBuild() =>
-        Assert.Equal(ReferencedNukeVersion(TestInput.Program.Assembly), typeof(Nuke.Common.NukeBuild).Assembly.GetName().Version);
+        Assert.Equal(ReferencedNukeVersion(TestInput.BuildType.Assembly), typeof(Nuke.Common.NukeBuild).Assembly.GetName().Version);
 
     [Fact]
     public void Library_ThatIsPacked_IsCompiledAgainstTheOldestVersion() =>

@@ -52,10 +52,10 @@ public sealed class PastedCommandTests
         using var tree = TreeFor(shell);
         ShellCommand[] commands =
         [
-            Sh("exit 1").Then(BuildWith("AfterAFailure")),
-            ShellCommand.Of("cd missing").Then(BuildWith("InTheWrongFolder")),
-            ShellCommand.Of($"cd {tree.Repository}").Then(BuildWith("Second")).Then(BuildWith("Third")),
-            Sh("echo 1 >../fake/exit").Then(BuildWith("Failing")).Then(BuildWith("AfterAFailedBuild")),
+            Sh("exit 1").Then(BuildCommand("AfterAFailure")),
+            ShellCommand.Of("cd missing").Then(BuildCommand("InTheWrongFolder")),
+            ShellCommand.Of($"cd {tree.Repository}").Then(BuildCommand("Second")).Then(BuildCommand("Third")),
+            Sh("echo 1 >../fake/exit").Then(BuildCommand("Failing")).Then(BuildCommand("AfterAFailedBuild")),
         ];
 
         await PasteAsync(tree, shell, commands.Select(SyntaxOf(shell).Write));
@@ -69,8 +69,8 @@ public sealed class PastedCommandTests
     public async Task Variables_OfACommand_DoNotStayInTheSession(string shell)
     {
         using var tree = TreeFor(shell);
-        var print = Sh("echo $TERM+$KEY_FILE");
-        ShellCommand[] commands = [print with { Variables = [("TERM", "other"), ("KEY_FILE", "Ann's $key")] }, print];
+        var echoCommand = Sh("echo $TERM+$KEY_FILE");
+        ShellCommand[] commands = [echoCommand with { Variables = [("TERM", "other"), ("KEY_FILE", "Ann's $key")] }, echoCommand];
 
         var result = await PasteAsync(tree, shell, commands.Select(SyntaxOf(shell).Write));
 
@@ -117,7 +117,7 @@ public sealed class PastedCommandTests
 
     private static ShellCommand Sh(string script) => ShellCommand.Of($"sh -c {script}");
 
-    private static ShellCommand BuildWith(string target) => Advice.To(target).ToCommand(propagated: []);
+    private static ShellCommand BuildCommand(string target) => Advice.To(target).ToCommand(propagated: []);
 
     private static ShellSyntax SyntaxOf(string shell) => shell == Bash ? ShellSyntax.Posix : ShellSyntax.PowerShell;
 

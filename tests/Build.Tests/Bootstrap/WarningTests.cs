@@ -5,12 +5,12 @@ namespace Build.Tests.Bootstrap;
 /// <summary>A warning fails our own test jobs, but never a user's build or a deployment.</summary>
 public sealed class WarningTests
 {
-    private const string Strict = "TreatWarningsAsErrors";
+    private const string StrictProperty = "TreatWarningsAsErrors";
 
     [Theory]
     [Trait(Tier.Name, Tier.Scheduled)]
     [InlineData("Directory.Build.props", "GITHUB_ACTIONS", "warning")]
-    [InlineData("Directory.Build.props", Strict, "error")]
+    [InlineData("Directory.Build.props", StrictProperty, "error")]
     [InlineData("Directory.Build.props", "RunAnalyzers", "error")]
     [InlineData("workshop/Template/files/Directory.Build.props", "GITHUB_ACTIONS", "warning")]
     public async Task Warning_OfTheCompiler_IsAnErrorOnlyOnRequest(string propsFile, string variable, string severity)
@@ -33,7 +33,7 @@ public sealed class WarningTests
     {
         var workflows = Directory.GetFiles(Path.Combine(ProcessRun.Repository, ".github", "workflows"));
 
-        var strict = workflows.Where(file => Yaml.Parse(File.ReadAllText(file))["env"][Strict].Text == "true");
+        var strict = workflows.Where(file => Yaml.Parse(File.ReadAllText(file))["env"][StrictProperty].Text == "true");
 
         Assert.Equal(["ci.yml", "long-tests.yml", "official-images.yml"], strict.Select(Path.GetFileName).Order());
     }

@@ -76,10 +76,10 @@ public sealed partial class CodeSampleTests
         Assert.Matches("Flush +Changed .*all indices are flushed", await build.RunAsync("Flush"));
     }
 
-    private static List<string> SamplesOf(Page page) => [.. Sample().Matches(page.Text).Select(match => match.Groups["code"].Value)];
+    private static List<string> SamplesOf(Page page) => [.. SamplePattern().Matches(page.Text).Select(match => match.Groups["code"].Value)];
 
     [GeneratedRegex(@"(?si)```(csharp|cs|c\#)\n(?<code>.*?)```")]
-    private static partial Regex Sample();
+    private static partial Regex SamplePattern();
 
     [GeneratedRegex(@"(?s)public void AddTo\(.*?\n    }")]
     private static partial Regex MethodAddTo();

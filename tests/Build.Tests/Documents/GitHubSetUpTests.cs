@@ -21,9 +21,11 @@ public sealed partial class GitHubSetUpTests
 
         var checks = workflows.Where(workflow => workflow.Triggers.Contains("pull_request"))
             .SelectMany(workflow => workflow.Jobs)
-            .SelectMany(caller => CalledWorkflow(caller).Jobs.SelectMany(NamesOf).Select(name => $"{NamesOf(caller).Single()} / {name}"));
+            .SelectMany(caller => CalledWorkflow(caller).Jobs
+                .SelectMany(CheckNamesOf)
+                .Select(name => $"{CheckNamesOf(caller).Single()} / {name}"));
 
-        Assert.Equal(checks.Order(), Check().Matches(Section).Select(match => match.Groups[1].Value).Distinct().Order());
+        Assert.Equal(checks.Order(), CheckNamePattern().Matches(Section).Select(match => match.Groups[1].Value).Distinct().Order());
     }
 
     [Fact]
@@ -48,7 +50,7 @@ public sealed partial class GitHubSetUpTests
     /// <summary>
     /// Returns the names of a job's status checks. GitHub uses the job's name, followed by the matrix value in parentheses.
     /// </summary>
-    private static IEnumerable<string> NamesOf(Job job)
+    private static IEnumerable<string> CheckNamesOf(Job job)
     {
         var name = job.Body["name"].Text ?? job.Name;
         var matrix = job.Body["strategy"]["matrix"];
@@ -59,7 +61,7 @@ public sealed partial class GitHubSetUpTests
     private static partial Regex Placeholder();
 
     [GeneratedRegex(@"`([\w-]+ / [^`]+)`")]
-    private static partial Regex Check();
+    private static partial Regex CheckNamePattern();
 
     [GeneratedRegex(@"(?m)^ {4}git (.+)$")]
     private static partial Regex GitCommand();

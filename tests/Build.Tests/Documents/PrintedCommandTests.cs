@@ -20,7 +20,7 @@ public sealed partial class PrintedCommandTests
     [InlineData("Deploy --kibana --write-proof off", "--kibana --write-proof off")]
     [InlineData("Deploy --kibana false", "--kibana false")]
     public void Switch_WithOrWithoutAValue_IsCarriedAsItWasTyped(string commandLine, string propagated) =>
-        Assert.Equal($"./build.sh Plan {propagated}", Setting.Run("local", commandLine.Split(' ')).Write(Advice.Plan));
+        Assert.Equal($"./build.sh Plan {propagated}", Setting.InvocationOf("local", commandLine.Split(' ')).Format(Advice.Plan));
 
     [Theory]
     [InlineData("local", "Deploy --cluster-name other")]
@@ -28,9 +28,9 @@ public sealed partial class PrintedCommandTests
     public void Commands_OfAllMessages_AreAcceptedAndMeanTheSameCluster(string profile, string commandLine)
     {
         var run = new Invocation(profile, commandLine.Split(' '), Setting.Options);
-        var commands = Sources.SelectMany(source => AdviceExpression().Matches(source.Code)).Select(Read)
-            .Where(advice => advice.Needs(OptionPropagation.Address))
-            .Select(advice => Page.Arguments(run.Write(advice)))
+        var commands = Sources.SelectMany(source => AdviceExpression().Matches(source.Code)).Select(ParseAdvice)
+            .Where(advice => advice.InheritsOptions(OptionPropagation.Address))
+            .Select(advice => Page.Arguments(run.Format(advice)))
             .ToList();
 
         Assert.True(commands.Count > 100, $"only {commands.Count} commands were found");
@@ -78,7 +78,7 @@ public sealed partial class PrintedCommandTests
     {
         var run = new Invocation("local", ["Deploy", "--deploy-region", "xx-north-9", "--new-region", "xx-north-9"], Setting.Options);
 
-        var settings = Quorum.Pipeline.GivenSettings.Read(TestInput.Read(Page.Arguments(run.Write(Advice.Status))));
+        var settings = Quorum.Pipeline.GivenSettings.Read(TestInput.Read(Page.Arguments(run.Format(Advice.Status))));
 
         Assert.Equal("xx-north-9", settings.Region);
     }
@@ -86,7 +86,7 @@ public sealed partial class PrintedCommandTests
     /// <summary>
     /// Returns the advice that a source expression creates, with sample values for anything that is known only at run time.
     /// </summary>
-    private static Advice Read(Match mention)
+    private static Advice ParseAdvice(Match mention)
     {
         var (name, arguments) = (mention.Groups["name"].Value, mention.Groups["arguments"].Value.Split(", "));
         var advice = name switch
@@ -97,12 +97,12 @@ public sealed partial class PrintedCommandTests
         };
         foreach (var with in mention.Groups["with"].Captures.Select(capture => capture.Value.Split(", ", 2)))
         {
-            if (Literal(with[0]) is { } option) advice = advice.With(option, with is [_, var value] ? Sample(option, value) : null);
+            if (Literal(with[0]) is { } option) advice = advice.With(option, with is [_, var value] ? SampleValue(option, value) : null);
         }
         return advice;
     }
 
-    private static string Sample(string option, string code) => option switch
+    private static string SampleValue(string option, string code) => option switch
     {
         "--profile" => "staging",
         "--cluster-name" => "other",

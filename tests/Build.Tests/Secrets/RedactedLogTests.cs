@@ -33,10 +33,10 @@ public sealed class RedactedLogTests
     [Fact]
     public void Error_ThatTheSummaryReports_IsNotLoggedEvenWhenWrapped()
     {
-        var reported = new IOException("told");
-        RedactedLog.LeaveOut(reported);
+        var alreadyReported = new IOException("told");
+        RedactedLog.MarkAsReported(alreadyReported);
 
-        Assert.Empty(CaptureEvents(log => log.Error(new InvalidOperationException("around it", reported), "failed")));
+        Assert.Empty(CaptureEvents(log => log.Error(new InvalidOperationException("around it", alreadyReported), "failed")));
     }
 
     private static List<LogEvent> CaptureEvents(Action<ILogger> write)

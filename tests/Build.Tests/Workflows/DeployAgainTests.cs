@@ -11,7 +11,7 @@ public sealed class DeployAgainTests
         {"commit":"89abcdef","only":"both","options-for":"production","confirm":"","skip-rules":"zero-replicas ","refresh-instances":"true"}
         """;
 
-    private const string GivenInputs = """{"commit":"89abcdef","chosen-by-person":"false"}""", Bot = "GITHUB_ACTOR=github-actions[bot]";
+    private const string BotCommitInputs = """{"commit":"89abcdef","chosen-by-person":"false"}""", Bot = "GITHUB_ACTOR=github-actions[bot]";
     private const string ManualCommitInputs = """{"commit":"89abcdef","chosen-by-person":"true"}""";
 
     private const string FakeGh = """
@@ -31,9 +31,9 @@ public sealed class DeployAgainTests
     [InlineData("staging", "null", "PRODUCTION_BY_HAND=True", false, $"-f commit={Commit} -f only=staging")]
     [InlineData("production", "null", "NEWEST=8", false, $"-f commit={Commit} -f only=production")]
     [InlineData("production", "null", "REFUSES=1", false, $"-f commit={Commit} -f only=production")]
-    [InlineData("staging", GivenInputs, "GITHUB_ACTOR=ann", true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
+    [InlineData("staging", BotCommitInputs, "GITHUB_ACTOR=ann", true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
     [InlineData("staging", ManualCommitInputs, Bot, true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
-    [InlineData("staging", GivenInputs, Bot, true, "-f commit=89abcdef -f only=both")]
+    [InlineData("staging", BotCommitInputs, Bot, true, "-f commit=89abcdef -f only=both")]
     [InlineData("staging", """{"chosen-by-person":"false"}""", "GITHUB_ACTOR=ann", true, $"-f commit={Commit} -f only=both")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_ForAnUnfinishedEnvironment_StartsTheSameCommitOrFailsWithTheCommand(
@@ -57,7 +57,7 @@ public sealed class DeployAgainTests
         Assert.Contains(printed, run.Output);
     }
 
-    private static async Task<(ProcessResult Run, string Started)> RunAsync(
+    private static async Task<(ProcessResult Run, string GhCalls)> RunAsync(
         string environment, string inputs, string variable, string branch = "main")
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");

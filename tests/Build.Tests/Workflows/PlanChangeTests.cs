@@ -6,11 +6,12 @@ namespace Build.Tests.Workflows;
 /// </summary>
 public sealed class PlanChangeTests : IDisposable
 {
-    private const string PlaceholderAccount = "123456789012", Ours = "111111111111", OtherAccount = "222222222222";
+    private const string PlaceholderAccount = "123456789012", OurAccount = "111111111111", OtherAccount = "222222222222";
     private const string Plan = "Plan --profile prod", CompareCommand = $"{Plan} --since base/artifacts/plan.json";
-    private const string ProfileWithAccount = $$"""{ "DeployAccount": "{{Ours}}" }""", Unnamed = """{ "DeployAccount": "" }""";
-    private const string Typo = $$"""{ "DeployAccount": "{{Ours}}", "typo": 1 }""";
-    private const string ProfileWithBoundary = $$"""{ "InfraOptions": "permissionsBoundary=arn:aws:iam::{{Ours}}:policy/company" }""";
+    private const string ProfileWithAccount = $$"""{ "DeployAccount": "{{OurAccount}}" }""",
+        ProfileWithoutAccount = """{ "DeployAccount": "" }""";
+    private const string Typo = $$"""{ "DeployAccount": "{{OurAccount}}", "typo": 1 }""";
+    private const string ProfileWithBoundary = $$"""{ "InfraOptions": "permissionsBoundary=arn:aws:iam::{{OurAccount}}:policy/company" }""";
 
     private readonly TemporaryFolder _folder = ScriptTests.Folder();
 
@@ -19,14 +20,18 @@ public sealed class PlanChangeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(Unnamed, Unnamed, PlaceholderAccount, PlaceholderAccount)]
-    [InlineData(ProfileWithAccount, ProfileWithAccount, Ours, Ours)]
-    [InlineData(ProfileWithAccount, Unnamed, Ours, Ours)]
-    [InlineData(ProfileWithAccount, $$"""{ "DeployAccount": "{{OtherAccount}}" }""", Ours, OtherAccount)]
-    [InlineData(Unnamed, ProfileWithBoundary, Ours, Ours)]
-    [InlineData(ProfileWithBoundary, Unnamed, Ours, Ours)]
-    [InlineData(Unnamed, $$"""{ "InfraOptions": { "permissionsBoundary": "arn:aws:iam::{{Ours}}:policy/team" } }""", Ours, Ours)]
-    [InlineData(Unnamed, $"// \"DeployAccount\": \"{Ours}\"\n{{}}", PlaceholderAccount, PlaceholderAccount)]
+    [InlineData(ProfileWithoutAccount, ProfileWithoutAccount, PlaceholderAccount, PlaceholderAccount)]
+    [InlineData(ProfileWithAccount, ProfileWithAccount, OurAccount, OurAccount)]
+    [InlineData(ProfileWithAccount, ProfileWithoutAccount, OurAccount, OurAccount)]
+    [InlineData(ProfileWithAccount, $$"""{ "DeployAccount": "{{OtherAccount}}" }""", OurAccount, OtherAccount)]
+    [InlineData(ProfileWithoutAccount, ProfileWithBoundary, OurAccount, OurAccount)]
+    [InlineData(ProfileWithBoundary, ProfileWithoutAccount, OurAccount, OurAccount)]
+    [InlineData(
+        ProfileWithoutAccount,
+        $$"""{ "InfraOptions": { "permissionsBoundary": "arn:aws:iam::{{OurAccount}}:policy/team" } }""",
+        OurAccount,
+        OurAccount)]
+    [InlineData(ProfileWithoutAccount, $"// \"DeployAccount\": \"{OurAccount}\"\n{{}}", PlaceholderAccount, PlaceholderAccount)]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_OfAProfile_IsComparedWithItsBaseInTheProfilesAccount(
         string before, string after, string baseAccount, string account)
@@ -54,7 +59,7 @@ public sealed class PlanChangeTests : IDisposable
 
     [Theory]
     [InlineData(null)]
-    [InlineData(Unnamed)]
+    [InlineData(ProfileWithoutAccount)]
     [InlineData(Typo)]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_ThatFirstDescribesTheCluster_IsComparedWithNothing(string? before)
@@ -62,7 +67,7 @@ public sealed class PlanChangeTests : IDisposable
         var run = await RunAsync(before, ProfileWithAccount);
 
         Assert.True(run.ExitCode == 0, run.All);
-        Assert.Equal($"1 {Plan} in {Ours} for the summary", Calls[^1]);
+        Assert.Equal($"1 {Plan} in {OurAccount} for the summary", Calls[^1]);
         Assert.Contains("::notice title=No base plan to compare with::", run.Output, StringComparison.Ordinal);
     }
 

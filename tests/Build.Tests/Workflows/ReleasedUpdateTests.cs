@@ -17,7 +17,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     private static readonly string Commit = new('b', 40);
 
-    private static readonly string Present = Regex.Match(
+    private static readonly string CurrentVersion = Regex.Match(
         File.ReadAllText(Path.Combine(ProcessRun.Repository, "Directory.Build.props")), "(?<=<VersionPrefix>)[0-9.]+").Value;
 
     private readonly TemporaryFolder _folder = new();
@@ -114,10 +114,11 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Theory]
     [InlineData("inputs.refresh-instances == true", "true", "Resolve the marked lines in .github/workflows/deploy.yml.merge")]
     [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "updated workflow is in .github/workflows/deploy.yml.merge")]
-    public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string teamText, string expectedText)
+    public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(
+        string templateText, string teamText, string expectedText)
     {
         var update = PrepareUpdate("7851ba21");
-        _folder.Write(Deploy, File.ReadAllText(_folder.At(Deploy)).Replace(written, teamText));
+        _folder.Write(Deploy, File.ReadAllText(_folder.At(Deploy)).Replace(templateText, teamText));
 
         StageOutcome[] outcomes = [update.Run(dryRun: false), update.Run(dryRun: false)];
 
@@ -165,14 +166,15 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     [Fact]
     public void Changelog_OfThisVersion_BeginsWithIt() =>
-        Assert.Equal(Present, Regex.Match(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Value);
+        Assert.Equal(CurrentVersion, Regex.Match(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Value);
 
     /// <summary>
     /// A released version number must not be reused, because Update shows no upgrade steps to a team that already has that version.
     /// </summary>
     [Fact]
     public void Version_OfTheSources_IsAboveEveryRelease() => Assert.True(
-        Version.Parse(Present) > NewestRelease(), $"{Present} is released. Raise VersionPrefix, and give the changelog a section for it.");
+        Version.Parse(CurrentVersion) > NewestRelease(),
+        $"{CurrentVersion} is released. Raise VersionPrefix, and give the changelog a section for it.");
 
     /// <summary>
     /// Update shows a release's upgrade steps only once, so teams that have already updated would never see a step that is added later.
@@ -229,7 +231,9 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         var firstLockText = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
         _folder.Write("packaged/first.lock.json", firstLockText);
-        _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.Version, Present));
+        _folder.Write(
+            "packaged/template.lock.json",
+            _current[TemplateLock.RelativePath].Replace(Template.VersionPlaceholder, CurrentVersion));
         File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
         return new(_folder.At(folder), _folder.At("packaged"));
     }

@@ -20,9 +20,9 @@ public sealed class UpdateTests : IDisposable
     {
         Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
         var firstLockText = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
-        _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.Version, "2.0.0"));
+        _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.VersionPlaceholder, "2.0.0"));
         foreach (var (path, text) in TemplateLock.Read(_folder.Write("packaged/first.lock.json", firstLockText)).Files)
-            Write(path, text.Replace(Template.Version, "2.0.0"));
+            Write(path, text.Replace(Template.VersionPlaceholder, "2.0.0"));
         foreach (var (path, text) in _current.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
             Write(path, text.Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", OldCommit));
         File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
@@ -60,7 +60,7 @@ public sealed class UpdateTests : IDisposable
         Assert.Matches("added [^;]*build.cmd", outcome.Summary);
         Assert.Matches("updated [^;]*build.sh[^;]*deploy.yml", outcome.Summary);
         Assert.All(Directory.GetFiles(PathOf(""), "*", SearchOption.AllDirectories), file => Assert.Equal(
-            _current[Path.GetRelativePath(PathOf(""), file)].Replace(Template.Version, "2.0.0")
+            _current[Path.GetRelativePath(PathOf(""), file)].Replace(Template.VersionPlaceholder, "2.0.0")
                 .Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", NewCommit).ReplaceLineEndings(),
             File.ReadAllText(file).ReplaceLineEndings()));
         Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));

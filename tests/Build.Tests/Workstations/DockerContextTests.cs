@@ -24,7 +24,7 @@ public sealed class DockerContextTests : IAsyncDisposable
     [InlineData("a web server", "context 'remote'")]
     public async Task BuildImage_WithAnUnusableContext_NamesTheCauseAndSimulatesTheNodes(string? host, string cause)
     {
-        using var server = new LaptopEngine { Page = "<html>" };
+        using var server = new LaptopEngine { FixedResponse = "<html>" };
         UseContext(host == "a web server" ? server.Host : host);
 
         Assert.Matches($"simulated nodes: .*{cause}.*docker context use", await BuildAsync());

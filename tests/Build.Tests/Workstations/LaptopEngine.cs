@@ -23,13 +23,13 @@ internal sealed class LaptopEngine : IDisposable
 
     public string Host => $"tcp://{_listener.LocalEndpoint}";
 
-    public string Processor { get; init; } = "amd64";
+    public string CpuArchitecture { get; init; } = "amd64";
 
     /// <summary>The server's TLS options, or null for plain HTTP.</summary>
     public SslServerAuthenticationOptions? Tls { get; init; }
 
     /// <summary>If set, the response to every request. Use it to imitate a server that is not a Docker engine.</summary>
-    public string? Page { get; init; }
+    public string? FixedResponse { get; init; }
 
     public string DataFolder { get; init; } = "/var/lib/docker";
 
@@ -39,7 +39,7 @@ internal sealed class LaptopEngine : IDisposable
     public double MemoryGiB { get; init; } = 16;
 
     /// <summary>Returns the status and body of a failed pull from the given repository, or null to let the pull succeed.</summary>
-    public Func<string, (int Status, string Body)?> Refusal { get; set; } = _ => null;
+    public Func<string, (int Status, string Body)?> PullFailure { get; set; } = _ => null;
 
     public ConcurrentBag<string> Images { get; } = [];
 
@@ -64,7 +64,7 @@ internal sealed class LaptopEngine : IDisposable
         using var reader = new StreamReader(stream);
         var target = (await reader.ReadLineAsync())!.Split(' ')[1];
 
-        var (status, body) = Page is not null ? (200, Page) : Respond(new Uri($"http://engine{target}"));
+        var (status, body) = FixedResponse is not null ? (200, FixedResponse) : Respond(new Uri($"http://engine{target}"));
         var head = $"HTTP/1.1 {status} X\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n";
         await stream.WriteAsync(Encoding.ASCII.GetBytes(head + body));
 
@@ -77,7 +77,7 @@ internal sealed class LaptopEngine : IDisposable
         var query = HttpUtility.ParseQueryString(request.Query);
         return Uri.UnescapeDataString(request.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
-            ["version"] => Json(new { Version = "28.0", Arch = Processor }),
+            ["version"] => Json(new { Version = "28.0", Arch = CpuArchitecture }),
             ["info"] => Json(new { MemTotal = (long)(MemoryGiB * (1L << 30)), DockerRootDir = DataFolder }),
             ["images", "json"] => Json(new[] { new { RepoTags = Images } }),
             ["images", "create"] => Pull(query["fromImage"]!, query["tag"]!),
@@ -91,7 +91,7 @@ internal sealed class LaptopEngine : IDisposable
     }
 
     private (int, string) Inspect(string image) =>
-        Images.Contains(image) ? Json(new { Architecture = Processor }) : (404, """{"message":"no such image"}""");
+        Images.Contains(image) ? Json(new { Architecture = CpuArchitecture }) : (404, """{"message":"no such image"}""");
 
     private (int, string) Pull(string repository, string tagOrDigest)
     {
@@ -99,7 +99,7 @@ internal sealed class LaptopEngine : IDisposable
         var image = $"{repository}{separator}{tagOrDigest}";
         Pulls.Enqueue(image);
 
-        return Refusal(repository) ?? Add(image, """
+        return PullFailure(repository) ?? Add(image, """
             {"status":"Downloading","id":"a","progressDetail":{"current":150000000,"total":600000000}}
             {"status":"Download complete","id":"a"}
 

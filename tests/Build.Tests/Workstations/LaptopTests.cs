@@ -32,7 +32,7 @@ public sealed class LaptopTests : IAsyncLifetime
     [Fact]
     public async Task BuildImage_OnAnEmptyArmEngine_PullsBothImagesOnceAndBuildsThemForIt()
     {
-        _engine = new() { Processor = "arm64" };
+        _engine = new() { CpuArchitecture = "arm64" };
 
         var output = await SucceedAsync("BuildImage", "--kibana", "true");
         await SucceedAsync("LocalUp", "--kibana", "true");
@@ -47,7 +47,7 @@ public sealed class LaptopTests : IAsyncLifetime
     [Fact]
     public async Task BuildImage_OnAnArmEngineThatHasTheImage_IsForItsProcessorWithOrWithoutTheOption()
     {
-        _engine = new() { Processor = "arm64", Images = { OfficialImage } };
+        _engine = new() { CpuArchitecture = "arm64", Images = { OfficialImage } };
 
         await SucceedAsync("BuildImage");
         await SucceedAsync("BuildImage", "--image-platform", "linux/arm64");
@@ -62,7 +62,7 @@ public sealed class LaptopTests : IAsyncLifetime
     [InlineData(200, """{"status":"Pulling fs layer","id":"a"}""", "the Docker engine reported no error, but does not have the image")]
     public async Task LocalUp_WhenThePullFails_ReportsWhyAndItsAdviceLeadsToRealNodes(int status, string body, string why)
     {
-        _engine = new() { Refusal = _ => (status, body) };
+        _engine = new() { PullFailure = _ => (status, body) };
 
         var output = await SucceedAsync("LocalUp");
 
@@ -100,12 +100,12 @@ public sealed class LaptopTests : IAsyncLifetime
         Assert.Contains($"would pull {repository}:8.19.26", await SucceedAsync([.. upgrade, "--dry-run"]));
         Assert.Empty(_engine.Pulls);
 
-        _engine.Refusal = _ => (500, """{"message":"i/o timeout"}""");
+        _engine.PullFailure = _ => (500, """{"message":"i/o timeout"}""");
         var refused = await RunAsync(upgrade);
         Assert.NotEqual(0, refused.ExitCode);
         Assert.Contains("could not be pulled: i/o timeout", refused.All);
 
-        _engine.Refusal = _ => null;
+        _engine.PullFailure = _ => null;
         Assert.Contains($"pulled {repository}:8.19.26", await SucceedAsync(upgrade));
         Assert.Equal($"{repository}@{digest}", _engine.Pulls.Last());
     }

@@ -39,8 +39,8 @@ public sealed class LocalPortTests
         using var context = new Quorum.Pipeline.StageContext(lab.Settings, SystemClock.Instance);
 
         // Occupy the port at the first progress report, which LocalUp sends after it has chosen the port.
-        var takePort = new SynchronousProgress<StageProgress>(_ => other.Start());
-        var outcome = await new LocalUpCommand().RunOnAsync(context, progress: takePort);
+        var occupyPortOnProgress = new SynchronousProgress<StageProgress>(_ => other.Start());
+        var outcome = await new LocalUpCommand().RunOnAsync(context, progress: occupyPortOnProgress);
 
         Assert.Contains($"(port {chosenPort} was in use)", outcome.Summary, StringComparison.Ordinal);
     }

@@ -136,7 +136,7 @@ public sealed class AdoptionTests
         var role = Resource(Role, Tags) with { Urn = "urn:role", Id = "books-task" };
         var ownership = new Ownership(StackState.Missing.Graph with { Resources = [role] }, "books");
 
-        Assert.Equal(isOurs, ownership.IsProved(Resource(Role, declared), Resource(Role, found)));
+        Assert.Equal(isOurs, ownership.BelongsToCluster(Resource(Role, declared), Resource(Role, found)));
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public abstract class PulumiTest : IDisposable
     };
 
     /// <summary>Which of the cluster's resources exist in the account: "services", "instances", "volumes" or "nothing".</summary>
-    private protected string InTheAccount { get; set; } = "nothing";
+    private protected string ExistingResources { get; set; } = "nothing";
 
     private protected bool HoldsClusterLock { get; set; } = true;
 
@@ -80,11 +80,12 @@ public abstract class PulumiTest : IDisposable
         {
             PutParameterRequest => new PutParameterResponse(),
             GetParameterRequest => new GetParameterResponse { Parameter = new() { Value = WrittenStackRecords[^1] } },
-            DescribeVolumesRequest => new DescribeVolumesResponse { Volumes = InTheAccount == "volumes" ? [new() { VolumeId = "v" }] : [] },
-            ListServicesRequest => new ListServicesResponse { ServiceArns = InTheAccount == "services" ? ["es-a1"] : [] },
+            DescribeVolumesRequest =>
+                new DescribeVolumesResponse { Volumes = ExistingResources == "volumes" ? [new() { VolumeId = "v" }] : [] },
+            ListServicesRequest => new ListServicesResponse { ServiceArns = ExistingResources == "services" ? ["es-a1"] : [] },
             DescribeServicesRequest => new DescribeServicesResponse { Services = [new() { Status = "ACTIVE" }] },
             ListContainerInstancesRequest =>
-                new ListContainerInstancesResponse { ContainerInstanceArns = InTheAccount == "instances" ? ["one"] : [] },
+                new ListContainerInstancesResponse { ContainerInstanceArns = ExistingResources == "instances" ? ["one"] : [] },
             _ => new DescribeContainerInstancesResponse { ContainerInstances = [new()] },
         };
     }

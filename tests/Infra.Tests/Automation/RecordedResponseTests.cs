@@ -150,7 +150,14 @@ public sealed class RecordedResponseTests : PulumiTest
     public async Task Update_AfterARefresh_IsARepairOnlyIfAValueDiffers(string before, string after, string expectedText)
     {
         const string type = "aws:cloudwatch/metricAlarm:MetricAlarm";
-        var metadata = new { op = "refresh", urn = FakePulumi.Urn(type, "red"), type, old = With(before), @new = With(after) };
+        var metadata = new
+        {
+            op = "refresh",
+            urn = FakePulumi.Urn(type, "red"),
+            type,
+            old = ResourceStateWith(before),
+            @new = ResourceStateWith(after)
+        };
         var refresh = JsonSerializer.Serialize(new { resOutputsEvent = new { metadata } });
         pulumi.Answer("preview", FakePulumi.Log(refresh) + FakePulumi.Events("{}", $"update {type} red"));
 
@@ -158,7 +165,7 @@ public sealed class RecordedResponseTests : PulumiTest
 
         Assert.Contains(progress, update => update.Item == expectedText);
 
-        static object With(string value)
+        static object ResourceStateWith(string value)
         {
             var values = new { okActions = JsonNode.Parse(value) };
             return new { custom = true, inputs = values, outputs = values };
@@ -182,10 +189,13 @@ public sealed class RecordedResponseTests : PulumiTest
         static object Step(string op, string before, string after)
         {
             var urn = FakePulumi.Urn(AwsTypes.Group, "es-a1-group");
-            return new { metadata = new { op, urn, type = AwsTypes.Group, old = With(before), @new = With(after) } };
+            return new
+            {
+                metadata = new { op, urn, type = AwsTypes.Group, old = ResourceStateWith(before), @new = ResourceStateWith(after) }
+            };
         }
 
-        static object With(string arn)
+        static object ResourceStateWith(string arn)
         {
             var values = new { targetGroupArns = new[] { arn } };
             return new { custom = true, inputs = values, outputs = values };

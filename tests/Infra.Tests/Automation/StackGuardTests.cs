@@ -88,9 +88,9 @@ public sealed class StackGuardTests : PulumiTest
         return refusal.ToString();
     }
 
-    private ProvisionStage CreateStage(string inTheAccount)
+    private ProvisionStage CreateStage(string existingResources)
     {
-        InTheAccount = inTheAccount;
+        ExistingResources = existingResources;
         return Stage;
     }
 

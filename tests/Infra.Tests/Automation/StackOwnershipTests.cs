@@ -26,17 +26,17 @@ public sealed class StackOwnershipTests
     /// <summary>A run on another machine that held the cluster's lock.</summary>
     private static readonly EngineRun Run = new(new("ci", "runner", UnusedPid, StartTime), "elsewhere", true, StartTime.AddMinutes(1));
 
-    private static readonly StackLock Held = Run.Runner with { Since = StartTime.AddSeconds(30) };
+    private static readonly StackLock RunLock = Run.Runner with { Since = StartTime.AddSeconds(30) };
 
-    private static readonly StackLock LiveProcessLock = Held with { Pid = Environment.ProcessId };
+    private static readonly StackLock LiveProcessLock = RunLock with { Pid = Environment.ProcessId };
 
     private static Dictionary<string, (EngineRun Run, StackLock Held)> Locks => new()
     {
-        ["the run's"] = (Run, Held),
-        ["another user's"] = (Run, Held with { User = "ann" }),
-        ["another machine's"] = (Run, Held with { Host = "laptop" }),
-        ["taken after the command had ended"] = (Run.EndedAt(StartTime.AddSeconds(10)), Held),
-        ["of a run without the cluster's lock"] = (Run with { HeldClusterLock = false }, Held),
+        ["the run's"] = (Run, RunLock),
+        ["another user's"] = (Run, RunLock with { User = "ann" }),
+        ["another machine's"] = (Run, RunLock with { Host = "laptop" }),
+        ["taken after the command had ended"] = (Run.EndedAt(StartTime.AddSeconds(10)), RunLock),
+        ["of a run without the cluster's lock"] = (Run with { HeldClusterLock = false }, RunLock),
         ["with an id that a process here has too"] = (Run, LiveProcessLock),
         ["of an engine here that goes on"] = (Run with { Place = Processes.HostIdentity }, LiveProcessLock),
         ["of an engine within this process"] = (

@@ -17,9 +17,9 @@ public sealed class UnfinishedReplacementTests
     [Theory]
     [InlineData("pendingReplacement")]
     [InlineData("delete")]
-    public void Entry_ThatIsAdopted_LosesItsMark(string mark)
+    public void Entry_ThatIsAdopted_LosesItsMark(string stateFlag)
     {
-        EntryOf(Volume)[mark] = true;
+        EntryOf(Volume)[stateFlag] = true;
 
         var adopted = Assert.Single(Repaired(adoptedId: $"{EntryOf(Volume)["id"]}"));
 

@@ -108,18 +108,21 @@ public sealed class CompanyGraphTests
 
         var plan = StackPlan.Between(await Configs.Small.GraphAsync(), graph);
         Assert.Equal("es-a1-data", Assert.Single(DriftGuard.Check(plan.Steps, [])).Step.Name);
-        var broken = GraphPolicies.Check(graph).Where(finding => finding.Resource == "es-a1-data").Select(finding => finding.Policy);
-        Assert.Equal(["EncryptedAtRest", "DeletionProtected", "TagsComplete"], broken);
+        var violatedPolicies = GraphPolicies.Check(graph)
+            .Where(finding => finding.Resource == "es-a1-data")
+            .Select(finding => finding.Policy);
+        Assert.Equal(["EncryptedAtRest", "DeletionProtected", "TagsComplete"], violatedPolicies);
     }
 
     private static async Task<ResourceGraph> TransformedAsync(ResourceTransformation change)
     {
         var config = Configs.Small;
-        var json = await GraphExport.ExportAsync(config, "dev", options => InfraProgram.DefineAsync(config, options, [new Team(change)]));
+        var json = await GraphExport.ExportAsync(
+            config, "dev", options => InfraProgram.DefineAsync(config, options, [new TeamResources(change)]));
         return ResourceGraph.Parse(json);
     }
 
-    private sealed class Team(ResourceTransformation change) : IOwnResources
+    private sealed class TeamResources(ResourceTransformation change) : IOwnResources
     {
         public void AddTo(Cluster cluster)
         {

@@ -7,7 +7,7 @@ namespace Infra.Tests.Graph;
 /// <summary>Checks that the network serves both the cluster's instances and the VPC's other workloads.</summary>
 public sealed class SharedNetworkTests
 {
-    private const string None = "no matching EC2 VPC Endpoint found";
+    private const string NoEndpointError = "no matching EC2 VPC Endpoint found";
 
     [Fact]
     public async Task Endpoints_InTheClustersOwnVpc_AdmitEveryWorkloadOfIt() =>
@@ -38,7 +38,7 @@ public sealed class SharedNetworkTests
                 ("ecs", _) or ("ecr.api", IsOwn: false) => Map("privateDnsEnabled", true),
                 ("ssm", IsOwn: false) => Map("privateDnsEnabled", false),
                 ("logs", IsOwn: false) => throw new InvalidOperationException("multiple EC2 VPC Endpoints matched"),
-                _ => throw new InvalidOperationException(None),
+                _ => throw new InvalidOperationException(NoEndpointError),
             };
         }
     }

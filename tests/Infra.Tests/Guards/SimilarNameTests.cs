@@ -36,7 +36,9 @@ public sealed class SimilarNameTests
             Stack.Resource(Role, "component", $"'name':'component',{clusterTags}") with { Custom = false },
             Stack.Resource(Role, "it", $"'name':'itself',{clusterTags}"));
 
-        Assert.Equal(isOurs, new Ownership(stack, "books").IsProved(Stack.Resource(Role, "it"), Stack.Resource(Role, "it", foundInputs)));
+        Assert.Equal(
+            isOurs,
+            new Ownership(stack, "books").BelongsToCluster(Stack.Resource(Role, "it"), Stack.Resource(Role, "it", foundInputs)));
     }
 
     [Theory]

@@ -26,7 +26,7 @@ public sealed class StackStateGuardTests
     {
         var role = Stack.Resource(Role, "role") with { Id = "old", IsPendingReplacement = true };
         var volume = Stack.Resource(AwsTypes.Volume, "data") with { Id = "old", IsPendingReplacement = true };
-        var adoption = new Adoption(_ => Task.FromResult(new LookupResult(["new"]) { IsAName = true }), _ => false);
+        var adoption = new Adoption(_ => Task.FromResult(new LookupResult(["new"]) { IsIdDerivedFromInputs = true }), _ => false);
 
         var adopted = await adoption.DecideAsync(new(Stack.Of(role, volume), []));
 

@@ -26,9 +26,11 @@ public sealed class StackUpdateGuardTests
     [InlineData("balancer", "allow=balancer", "search", true)]
     [InlineData("balancer sg-slots", null, "search-2", false)]
     [InlineData("listener", null, "search", false)]
-    public void Balancer_IsReplacedOnlyWithConsentAndWithoutAService(string replacedNames, string? options, string served, bool isRefused)
+    public void Balancer_IsReplacedOnlyWithConsentAndWithoutAService(
+        string replacedNames, string? options, string servedBalancer, bool isRefused)
     {
-        var service = Stack.Resource(AwsTypes.EndpointService, "service", $"'networkLoadBalancerArns':['net/x/1','net/{served}/1']");
+        var service = Stack.Resource(
+            AwsTypes.EndpointService, "service", $"'networkLoadBalancerArns':['net/x/1','net/{servedBalancer}/1']");
         PlannedStep[] steps =
         [
             new(Balancer.Urn, Balancer.Type, OperationType.Update),
@@ -36,7 +38,7 @@ public sealed class StackUpdateGuardTests
         ];
         var consent = Settings.WithInfraOptions(options).Consent;
 
-        var refusal = Record.Exception(() => BalancerGuard.Require(steps, Stack.Of(Balancer, service), consent));
+        var refusal = Record.Exception(() => BalancerGuard.RequireNoReplacement(steps, Stack.Of(Balancer, service), consent));
 
         Assert.Equal(isRefused ? typeof(BalancerReplacementException) : null, refusal?.GetType());
     }
@@ -86,10 +88,11 @@ public sealed class StackUpdateGuardTests
     [InlineData("available", "in-use", "es-b1", false)]
     [InlineData("available", "available", "es-a1", false)]
     [InlineData("in-use", "in-use", "es-a1", false)]
-    public async Task SecondVolume_BlocksAnUpdateOnlyIfTheSlotUsesItInstead(string own, string copyState, string running, bool isRefused)
+    public async Task SecondVolume_BlocksAnUpdateOnlyIfTheSlotUsesItInstead(
+        string ownState, string copyState, string runningSlot, bool isRefused)
     {
-        var duplicates = DuplicateVolumeCheck(VolumeOf("vol-own", own), VolumeOf("vol-copy", copyState));
-        var stack = Stack.Of(Data, Stack.Resource("any", DriftGuard.GroupOf(running)));
+        var duplicates = DuplicateVolumeCheck(VolumeOf("vol-own", ownState), VolumeOf("vol-copy", copyState));
+        var stack = Stack.Of(Data, Stack.Resource("any", DriftGuard.GroupOf(runningSlot)));
 
         var failure = await Record.ExceptionAsync(() => duplicates.CheckAsync(stack));
 

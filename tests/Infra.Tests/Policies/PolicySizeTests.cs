@@ -33,11 +33,11 @@ public sealed class PolicySizeTests
         Tags = new Dictionary<string, string> { ["Owner"] = "search" },
     };
 
-    public static MatrixTheoryData<string, bool, bool, bool> Shapes { get; } = new(
+    public static MatrixTheoryData<string, bool, bool, bool> Configurations { get; } = new(
         ["aws", "own", $"arn:aws:kms:{Region}:000000000000:key/mrk-{new string('0', 32)}"], [false, true], [false, true], [false, true]);
 
     [Theory]
-    [MemberData(nameof(Shapes))]
+    [MemberData(nameof(Configurations))]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Policies_WithTheLongestNamesAndRealIds_LeaveRoom(string key, bool ownNetwork, bool kibana, bool backup)
     {

@@ -59,7 +59,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var withoutThePath = await _account.PlanAsync(ignoringTag with { IamPath = "/" });
         Assert.Contains(withoutThePath, step => step is { Action: "replace", Name: "role-instance" });
         Assert.Equal(
-            [$"the hosted zone's association with {vpc}", "the DNS name theirs.quorum-test.internal"], await ForeignAsync(config));
+            [$"the hosted zone's association with {vpc}", "the DNS name theirs.quorum-test.internal"], await ForeignResourcesAsync(config));
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         return vpc.VPCId;
     }
 
-    private async Task<List<string>> ForeignAsync(InfraConfig config)
+    private async Task<List<string>> ForeignResourcesAsync(InfraConfig config)
     {
         var graph = await config.GraphAsync();
         var resources = graph.Resources.Select(each => each.Name is "vpc" or "dns-zone" ? each with { Id = IdOf(each.Name) } : each);

@@ -31,7 +31,7 @@ internal sealed class MotoAccount : IDisposable
     {
         _accountConfig = accountConfig;
         var server = Path.Combine(ProcessRun.Repository, "tests", "Infra.Tests", "Provider", "start-moto.py");
-        _moto = Process.Start(Start("python/bin/python", server, "--host", "127.0.0.1", "--port", $"{_port}"))!;
+        _moto = Process.Start(StartInfo("python/bin/python", server, "--host", "127.0.0.1", "--port", $"{_port}"))!;
 
         // Moto logs each request, and would block on a full pipe if nothing read its output.
         _moto.BeginOutputReadLine();
@@ -119,8 +119,11 @@ internal sealed class MotoAccount : IDisposable
     /// <summary>Returns a client for the calls that Quorum makes without an SDK.</summary>
     public HttpClient SigningClient(string service)
     {
-        var wire = new SocketsHttpHandler { UseProxy = false };
-        var signing = new SigningHandler(new BasicAWSCredentials("moto", "moto"), _accountConfig.Region, service) { InnerHandler = wire };
+        var socketsHandler = new SocketsHttpHandler { UseProxy = false };
+        var signing = new SigningHandler(new BasicAWSCredentials("moto", "moto"), _accountConfig.Region, service)
+        {
+            InnerHandler = socketsHandler
+        };
         return new(signing) { BaseAddress = new(Url) };
     }
 
@@ -158,12 +161,12 @@ internal sealed class MotoAccount : IDisposable
 
     private async Task<string> RunAsync(string tool, params string[] arguments)
     {
-        var run = await ProcessRun.RunAsync(Start(tool, arguments));
+        var run = await ProcessRun.RunAsync(StartInfo(tool, arguments));
         Assert.True(run.ExitCode == 0, $"{tool} {arguments[0]} failed: {run.Error}");
         return run.Output;
     }
 
-    private ProcessStartInfo Start(string tool, params string[] arguments)
+    private ProcessStartInfo StartInfo(string tool, params string[] arguments)
     {
         return ProcessRun.Start(Path.Combine(Tools, tool), _folder.Path, arguments, new Dictionary<string, string?>
         {

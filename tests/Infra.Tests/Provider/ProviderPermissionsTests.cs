@@ -16,10 +16,10 @@ public sealed class ProviderPermissionsTests
     /// <summary>
     /// The starting configuration. It has no endpoint service, because every change to the load balancer would then need an administrator.
     /// </summary>
-    private static readonly InfraConfig Start = FullConfig with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
+    private static readonly InfraConfig InitialConfig = FullConfig with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
 
     private readonly List<string> _refusedPermissions = [];
-    private readonly SortedSet<string> _checked = [];
+    private readonly SortedSet<string> _checkedActions = [];
     private List<string> _policies = [];
 
     [Fact]
@@ -34,20 +34,24 @@ public sealed class ProviderPermissionsTests
 
         await account.PlanAsync(FullConfig);
         CheckPermissions(account, "a refresh");
-        await account.ApplyAsync(Start, refresh: false);
+        await account.ApplyAsync(InitialConfig, refresh: false);
         account.TakePermissions();
 
-        await ChangeAsync(account, "a growth", Start with { SlotsPerZone = 2 });
-        await ChangeAsync(account, "a shrinking", Start);
+        await ChangeAsync(account, "a growth", InitialConfig with { SlotsPerZone = 2 });
+        await ChangeAsync(account, "a shrinking", InitialConfig);
 
         // An apply takes minutes, so many options change at once. Boolean options come last, because they remove resources.
-        var options = InfraConfigKeys.All.Where(key => key.Name != "slotsPerZone").ToLookup(key => bool.TryParse(key.Get(Start), out _));
-        var withValues = await ChangeAllAsync(account, Start, options[false]);
+        var options = InfraConfigKeys.All
+            .Where(key => key.Name != "slotsPerZone")
+            .ToLookup(key => bool.TryParse(key.Get(InitialConfig), out _));
+        var withValues = await ChangeAllAsync(account, InitialConfig, options[false]);
         await ChangeAllAsync(account, withValues, options[true]);
         await ChangeAsync(account, "the switches, back", withValues);
 
         Assert.True(_refusedPermissions is [], string.Join('\n', _refusedPermissions));
-        Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _checked);
+        Assert.Superset(
+            new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" },
+            _checkedActions);
     }
 
     [Fact]
@@ -80,8 +84,10 @@ public sealed class ProviderPermissionsTests
         var before = await config.GraphAsync();
         var after = ResourceGraph.Parse(await GraphExport.ExportAsync(changed, "dev"));
         var steps = StackPlan.Between(before, after).Steps;
-        var isForAPerson = DriftGuard.ByHand(steps).Count > 0 || DriftGuard.Check(steps, allowed: []).Count > 0;
-        return isForAPerson || !steps.Any(step => TofuFile.IsSupported(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!)) ? null : changed;
+        var needsAdministrator = DriftGuard.ByHand(steps).Count > 0 || DriftGuard.Check(steps, allowed: []).Count > 0;
+        return needsAdministrator || !steps.Any(step => TofuFile.IsSupported(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!))
+            ? null
+            : changed;
     }
 
     private async Task<InfraConfig> ChangeAllAsync(MotoAccount account, InfraConfig config, IEnumerable<InfraConfigKey> keys)
@@ -110,7 +116,7 @@ public sealed class ProviderPermissionsTests
         var permissions = account.TakePermissions();
         Assert.NotEmpty(permissions);
 
-        _checked.UnionWith(permissions.Select(permission => permission.Action));
+        _checkedActions.UnionWith(permissions.Select(permission => permission.Action));
         var refused = permissions.Where(permission => !Allows(permission))
             .Select(permission => $"{permission.Action} on {permission.Resource}")
             .ToList();

@@ -16,9 +16,10 @@ internal sealed record SentField(string Service, string Path, string Value)
     };
 
     /// <summary>The lines of <c>provider-fields.txt</c>, without their reasons.</summary>
-    private static readonly string[] Listed = [.. Configs.Data("provider-fields.txt").Split('\n').Select(line => line.Split(" | ")[0])];
+    private static readonly string[] ListedFields =
+        [.. Configs.Data("provider-fields.txt").Split('\n').Select(line => line.Split(" | ")[0])];
 
-    public bool IsListed => Listed.Contains($"{this}") || Listed.Contains($"{this with { Value = "*" }}");
+    public bool IsListed => ListedFields.Contains($"{this}") || ListedFields.Contains($"{this with { Value = "*" }}");
 
     /// <summary>
     /// Returns whether the resource graph sets this field. A number or boolean must also equal the graph's value. Other values are not
@@ -27,7 +28,7 @@ internal sealed record SentField(string Service, string Path, string Value)
     public bool IsSetBy(ResourceGraph graph)
     {
         var aliasPrefix = $"{Service} {Path} is ";
-        var names = Listed.Where(line => line.StartsWith(aliasPrefix, StringComparison.Ordinal))
+        var names = ListedFields.Where(line => line.StartsWith(aliasPrefix, StringComparison.Ordinal))
             .Select(line => line[aliasPrefix.Length..])
             .Append(Path.Split('/')[^1]);
         var values =

@@ -22,7 +22,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
 
     private readonly JsonObject _locals = [];
 
-    private JsonObject Types => schema["resource_schemas"]!.AsObject();
+    private JsonObject ResourceSchemas => schema["resource_schemas"]!.AsObject();
 
     /// <summary>
     /// Returns whether moto supports a resource. Alarms and dashboards are excluded, because the provider sends them as CBOR, which moto
@@ -60,7 +60,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
 
     private JsonObject Body(GraphResource resource)
     {
-        var block = Types[TypeOf(resource)]!["block"]!;
+        var block = ResourceSchemas[TypeOf(resource)]!["block"]!;
         var dependencies = resource.Dependencies.SelectMany(ResourcesOf).Where(IsSupported).DistinctBy(each => each.Urn).ToList();
         var body = Block(JsonObject.Create(resource.Inputs)!, block, text => WithReferences(text, dependencies));
 
@@ -71,8 +71,8 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
             body["user_data"] = $"${{base64encode(local.{NameOf(resource)})}}";
         }
 
-        var launched = body["launch_template"] ?? body["mixed_instances_policy"]?["launch_template"]!["launch_template_specification"];
-        if (program.Graph.TemplateOf(resource) is { } template) launched!["version"] = Reference(template, "latestVersion");
+        var templateBlock = body["launch_template"] ?? body["mixed_instances_policy"]?["launch_template"]!["launch_template_specification"];
+        if (program.Graph.TemplateOf(resource) is { } template) templateBlock!["version"] = Reference(template, "latestVersion");
 
         var ignored = program.Options[resource.Name].IgnoreChanges
             .Concat(InputsDroppedByMoto.GetValueOrDefault(TypeOf(resource), []))
@@ -116,7 +116,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
     /// <summary>Returns Terraform's name for a Pulumi input. Pulumi uses plural names for lists, and shortens a few other names.</summary>
     private static string TerraformName(JsonNode block, string input)
     {
-        var name = Snake(input);
+        var name = ToSnakeCase(input);
         string[] singulars = [Regex.Replace(name, "s$", ""), Regex.Replace(name, "es$", ""), Regex.Replace(name, "ies$", "y")];
         string[] candidates = [name, .. singulars, $"alarm_{name}", $"{name}_arn"];
         return candidates.FirstOrDefault(form => (block["attributes"]?[form] ?? block["block_types"]?[form]) is not null)
@@ -127,9 +127,10 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
     {
         var parts = resource.Type.Split(':', '/');
         var module = parts[1];
-        var name = Snake(parts[^1]).Replace("open_id", "openid", StringComparison.Ordinal);
+        var name = ToSnakeCase(parts[^1]).Replace("open_id", "openid", StringComparison.Ordinal);
         string[] candidates = name == "load_balancer" ? ["aws_lb"] : [$"aws_{module}_{name}", $"aws_{name}"];
-        return candidates.FirstOrDefault(Types.ContainsKey) ?? throw new InvalidOperationException($"The provider has no {resource.Type}.");
+        return candidates.FirstOrDefault(ResourceSchemas.ContainsKey)
+            ?? throw new InvalidOperationException($"The provider has no {resource.Type}.");
     }
 
     private string WithReferences(string text, List<GraphResource> dependencies)
@@ -147,13 +148,13 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         return Regex.Replace(Escape(text), $@"(?<![\w-])({string.Join('|', values)})(?![\w-])", found => references[found.Value]);
     }
 
-    private string Reference(GraphResource resource, string attribute) => $"${{{Address(resource)}.{Snake(attribute)}}}";
+    private string Reference(GraphResource resource, string attribute) => $"${{{Address(resource)}.{ToSnakeCase(attribute)}}}";
 
     private string Address(GraphResource resource) => $"{TypeOf(resource)}.{NameOf(resource)}";
 
     private static string NameOf(GraphResource resource) => Regex.Replace(resource.Name, @"[^\w-]", "_");
 
-    private static string Snake(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
+    private static string ToSnakeCase(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 
     /// <summary>Escapes a string, because OpenTofu interprets every string as a template.</summary>
     private static string Escape(string text) => Regex.Replace(text, @"([$%])\{", "$1$1{");

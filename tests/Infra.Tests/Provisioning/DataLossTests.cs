@@ -15,10 +15,13 @@ public sealed class DataLossTests
     [InlineData("es-a1-data", AwsTypes.Volume, OperationType.Refresh, false, "")]
     [InlineData("es-a1-data", AwsTypes.Bucket, OperationType.Delete, false, "")]
     [InlineData("es-a1-logs", AwsTypes.Volume, OperationType.Delete, true, "")]
-    public void Slot_InAPlan_LosesItsDataOnlyWithItsOwnVolume(string name, string type, OperationType operation, bool changes, string lost)
+    public void Slot_InAPlan_LosesItsDataOnlyWithItsOwnVolume(
+        string name, string type, OperationType operation, bool changesVolumes, string slotsLosingData)
     {
         PlannedStep[] plan = [new($"urn:x::{name}", type, operation)];
-        Assert.Equal((changes, lost), (DriftGuard.ChangesVolumes(plan), string.Join(' ', DriftGuard.SlotsLosingData(plan))));
+        Assert.Equal(
+            (changesVolumes, slotsLosingData),
+            (DriftGuard.ChangesVolumes(plan), string.Join(' ', DriftGuard.SlotsLosingData(plan))));
     }
 
     [Fact]
@@ -51,9 +54,12 @@ public sealed class DataLossTests
     public async Task Destroy_WithOneMastersVolumeLeftAndNothingNamed_KeepsIt()
     {
         var graph = await Configs.Small.GraphAsync();
-        var rest = graph with { Resources = [.. graph.Resources.Where(each => each.Name is not ("es-a1-data" or "es-b1-data"))] };
+        var withoutTwoVolumes = graph with
+        {
+            Resources = [.. graph.Resources.Where(each => each.Name is not ("es-a1-data" or "es-b1-data"))]
+        };
 
-        Assert.Contains("es-c1-data", DestroyPlan.Of(rest, []).KeptNames);
+        Assert.Contains("es-c1-data", DestroyPlan.Of(withoutTwoVolumes, []).KeptNames);
     }
 
     [Fact]

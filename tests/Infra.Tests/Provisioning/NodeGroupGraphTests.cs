@@ -23,7 +23,7 @@ public sealed class NodeGroupGraphTests
         Assert.Empty(GraphPolicies.Check(graph));
         Assert.Equal("500 6000 500", $"{hot.Number("size")} {hot.Number("iops")} {hot.Number("throughput")}");
         Assert.Contains("6 × r7g.xlarge", BilledItems.Render(graph));
-        Assert.Equal(["front", "hot", "ingest-with-longname"], Targets(graph));
+        Assert.Equal(["front", "hot", "ingest-with-longname"], BalancedGroups(graph));
         Assert.All(Outputs(graph).Slots, slot =>
         {
             var group = Configs.Tiered.Arn("autoscaling", $"autoScalingGroup:1:autoScalingGroupName/{slot.AutoScalingGroup}");
@@ -51,9 +51,9 @@ public sealed class NodeGroupGraphTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OneSlot_AddedToNinety_TouchesOne()
     {
-        var ninety = Configs.Full with { DedicatedMasters = false, SlotsPerZone = 30 };
-        var before = await ninety.GraphAsync();
-        var after = await NextGraphAsync(before, ninety with { NodeGroups = """{ "data": { "Count": 91 } }""" });
+        var ninetySlots = Configs.Full with { DedicatedMasters = false, SlotsPerZone = 30 };
+        var before = await ninetySlots.GraphAsync();
+        var after = await NextGraphAsync(before, ninetySlots with { NodeGroups = """{ "data": { "Count": 91 } }""" });
 
         Assert.All(Changes(before, after), change => Assert.Matches("^create (alarm-)?es-a31-", change));
         Assert.Equal(["es-a31"], SlotsToStart(before, after));
@@ -111,13 +111,13 @@ public sealed class NodeGroupGraphTests
         var repeated = await NextGraphAsync(await NextGraphAsync(await Configs.Small.GraphAsync(), declared), declared);
         var settled = await NextGraphAsync(repeated, declared, new() { Settled = true });
 
-        Assert.Equal((true, "es-a0,es-a1,es-b0,es-b1,es-c0,es-c1", "data front"), State(repeated));
-        Assert.Equal((false, "es-a0,es-b0,es-c0", "front"), State(settled));
+        Assert.Equal((true, "es-a0,es-a1,es-b0,es-b1,es-c0,es-c1", "data front"), Summarize(repeated));
+        Assert.Equal((false, "es-a0,es-b0,es-c0", "front"), Summarize(settled));
 
-        (bool, string, string) State(ResourceGraph graph) => (
+        (bool, string, string) Summarize(ResourceGraph graph) => (
             Outputs(graph).Unsettled,
             FindByName(graph, "parameter-seed-hosts").Text("insecureValue")!.Replace($".{declared.DnsZone}", ""),
-            string.Join(' ', Targets(graph)));
+            string.Join(' ', BalancedGroups(graph)));
     }
 
     [Fact]
@@ -150,7 +150,7 @@ public sealed class NodeGroupGraphTests
 
     private static GraphResource FindByName(ResourceGraph graph, string name) => graph.Resources.Single(resource => resource.Name == name);
 
-    private static IEnumerable<string> Targets(ResourceGraph graph) => Outputs(graph).Slots
+    private static IEnumerable<string> BalancedGroups(ResourceGraph graph) => Outputs(graph).Slots
         .Where(slot => FindByName(graph, $"{slot.Name}-group").Texts("targetGroupArns").Any()).Select(slot => slot.Group).Distinct();
 
     private static IEnumerable<string> Changes(ResourceGraph before, ResourceGraph after) =>
@@ -161,9 +161,9 @@ public sealed class NodeGroupGraphTests
     /// <summary>Returns the slots whose task definition is new or has changed.</summary>
     private static IEnumerable<string> SlotsToStart(ResourceGraph before, ResourceGraph after)
     {
-        return Of(Outputs(after)).Except(Of(Outputs(before))).Select(slot => slot.Name);
+        return DefinitionsOf(Outputs(after)).Except(DefinitionsOf(Outputs(before))).Select(slot => slot.Name);
 
-        static IEnumerable<(string Name, string)> Of(InfraOutputs infra) =>
+        static IEnumerable<(string Name, string)> DefinitionsOf(InfraOutputs infra) =>
             infra.Slots.Select(slot => (slot.Name, TaskDefinitionContent.Of(Definition(infra, slot))));
     }
 

@@ -40,7 +40,7 @@ public sealed class SlotChangeTests
     public void OtherZones_WithAMasterDown_NeedAMajorityThatRunsAndStays(string zones, string downSlot, string? refusal) => AssertRefusal(
         refusal,
         () => Change(OnePerZone, OnePerZone with { ZoneLetters = [.. zones.Select(zone => $"{zone}")] })
-            .RequireQuorum(Nodes(OnePerZone, downSlot), Voting(OnePerZone)));
+            .RequireQuorum(Nodes(OnePerZone, downSlot), VotingConfigOf(OnePerZone)));
 
     [Fact]
     public void KeptVolumes_Named_StayOnlyWhileAShardHasNoCopy()
@@ -72,7 +72,8 @@ public sealed class SlotChangeTests
     [Fact]
     public void Slots_WithoutAVote_DoNotMakeUpForMastersThatLeave() => AssertRefusal(
         "1 of 3 votes",
-        () => (Change(TwoPerZone, TwoPerZone) with { Leaving = ["es-b1", "es-c1"] }).RequireQuorum(Nodes(TwoPerZone), Voting(TwoPerZone)));
+        () => (Change(TwoPerZone, TwoPerZone) with { Leaving = ["es-b1", "es-c1"] })
+            .RequireQuorum(Nodes(TwoPerZone), VotingConfigOf(TwoPerZone)));
 
     [Fact]
     public void Shards_TooManyToName_AreCounted()
@@ -97,6 +98,6 @@ public sealed class SlotChangeTests
             .Select(slot => new NodeInfo { Id = slot.Name, Name = slot.Name, Settings = new Dictionary<string, string>() }),
     ];
 
-    private static Coordination Voting(InfraConfig config) =>
+    private static Coordination VotingConfigOf(InfraConfig config) =>
         new("uuid", [.. config.Slots.Where(slot => slot.MasterEligible).Select(slot => slot.Name)], []);
 }

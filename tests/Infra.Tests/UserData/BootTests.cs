@@ -22,7 +22,7 @@ public sealed class BootTests
         Assert.Contains("--metric-name VolumeFaults --value 0", machine.Calls);
 
         machine.InjectFaults(failingServices: "ssm", hangingPaths: "_nodes");
-        Assert.Contains("--metric-name ClusterStatus --value 0", await ReportAsync(machine));
+        Assert.Contains("--metric-name ClusterStatus --value 0", await ReportMetricsAsync(machine));
 
         await machine.RunVmCommandAsync("add_volume");
         machine.InjectFaults(failingServices: "ec2 route53");
@@ -31,7 +31,7 @@ public sealed class BootTests
         Assert.Equal("done", (await machine.InGuestAsync($"tail -1 {Data}/stopping")).Trim());
 
         await machine.InGuestAsync($"systemctl stop quorum-report.timer; rm /full /rest; xfs_io -x -c shutdown {Data}");
-        var callsAfterFault = await ReportAsync(machine);
+        var callsAfterFault = await ReportMetricsAsync(machine);
         Assert.Contains("--metric-name VolumeFaults --value 1", callsAfterFault);
         Assert.Contains("--metric-name ClusterStatus --value 0", callsAfterFault);
         Assert.DoesNotContain("AGENT start: cluster=default", machine.Console);
@@ -75,7 +75,7 @@ public sealed class BootTests
     }
 
     /// <returns>The AWS CLI calls from one run of the metrics reporting service.</returns>
-    private static async Task<string> ReportAsync(BootingMachine machine)
+    private static async Task<string> ReportMetricsAsync(BootingMachine machine)
     {
         var before = machine.Calls.Length;
         await machine.InGuestAsync(Report);

@@ -25,7 +25,8 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
     private static readonly TimeSpan ProofLatency = TimeSpan.FromMilliseconds(400);
 
     private readonly Dictionary<string, Node> _nodes = [];
-    private readonly Dictionary<(string Cas, string Certificate, string Host), (DateTimeOffset From, DateTimeOffset Until)> _trusted = [];
+    private readonly Dictionary<(string Cas, string Certificate, string Host), (DateTimeOffset From, DateTimeOffset Until)>
+        _verifiedCertificates = [];
     private readonly Dictionary<string, Func<string>> _balancers = [];
     private readonly Dictionary<int, MemoryServer> _clouds = [];
 
@@ -68,7 +69,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
     public HttpMessageHandler Client(string? caPem, Func<string, string>? resolve) => new Handler(this, caPem, resolve);
 
-    private static Task Forever() => new TaskCompletionSource().Task;
+    private static Task HangForever() => new TaskCompletionSource().Task;
 
     private static bool IsWriteProofRequest(HttpRequestMessage request) =>
         request.RequestUri!.AbsolutePath.Split('/') is [_, var index, "_create" or "_doc", _]
@@ -80,7 +81,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         var runner = Runner.Current;
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellation);
         if (IsWriteProofRequest(request)) await clock.Delay(ProofLatency, cancellation);
-        if (runner is { IsDead: true }) await Forever();
+        if (runner is { IsDead: true }) await HangForever();
 
         cancellation.ThrowIfCancellationRequested();
         var serve = Connect(request.RequestUri!, host, caPem);
@@ -89,7 +90,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         Conditions.DropShardStatistics(request);
         var write = Write.Of(request, body);
         if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
-        if (write is not null && runner?.TrySend(write) == false) await Forever();
+        if (write is not null && runner?.TrySend(write) == false) await HangForever();
         if (write is { IsRepeated: false } && runner?.WriteLatency is { } latency) await clock.Delay(latency, cancellation);
 
         try
@@ -100,7 +101,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         }
         finally
         {
-            if (runner is { IsDead: true }) await Forever();
+            if (runner is { IsDead: true }) await HangForever();
         }
     }
 
@@ -131,12 +132,13 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         if (caPem is null || chain is not [var leaf, ..]) return "TLS has failed";
 
         var key = (caPem, leaf.Thumbprint, node.Host);
-        if (_trusted.TryGetValue(key, out var validity) && validity.From <= clock.Now && clock.Now < validity.Until) return null;
+        if (_verifiedCertificates.TryGetValue(key, out var validity) && validity.From <= clock.Now && clock.Now < validity.Until)
+            return null;
 
         var roots = new X509Certificate2Collection();
         roots.ImportFromPem(caPem);
         var why = CertificateCheck.WhyRefused(leaf, [.. chain.Skip(1)], roots, leaf.MatchesHostname(node.Host), clock.Now);
-        if (why is null) _trusted[key] = (clock.Now, chain.Concat(roots).Min(each => each.NotAfter).ToUniversalTime());
+        if (why is null) _verifiedCertificates[key] = (clock.Now, chain.Concat(roots).Min(each => each.NotAfter).ToUniversalTime());
         return why;
     }
 

@@ -13,7 +13,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
     private const int MinDelayedBytes = 2048;
 
     /// <summary>AWS's published rate limits: the calls that share a token bucket, its capacity, and its refill rate per second.</summary>
-    private static readonly (Regex Calls, int Burst, double PerSecond)[] Limits =
+    private static readonly (Regex Calls, int Burst, double PerSecond)[] RateLimits =
     [
         (new("ContainerService.*(Describe|List)TaskDefinition"), 50, 20),
         (new("ContainerService.*egisterTaskDefinition"), 20, 1),
@@ -67,7 +67,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
 
         if (!LimitsRates || !IsCommandCall || OperationOf(request, body) is not { } operation) return null;
 
-        var (calls, burst, perSecond) = Array.Find(Limits, limit => limit.Calls.IsMatch(operation));
+        var (calls, burst, perSecond) = Array.Find(RateLimits, limit => limit.Calls.IsMatch(operation));
         if (calls is null) return null;
 
         var (tokens, time) = _buckets.GetValueOrDefault(calls, (burst, clock.Now));
@@ -102,15 +102,16 @@ internal sealed class NetworkConditions(VirtualClock clock)
         if (isLostWrite || LosesResponse?.Invoke(call) == true)
             throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
-        var read = answer.Content.Headers.ContentLength ?? 0;
-        Exchanges?.Add(new(OperationOf(request, body) ?? call, body.Length, read)
+        var bytesRead = answer.Content.Headers.ContentLength ?? 0;
+        Exchanges?.Add(new(OperationOf(request, body) ?? call, body.Length, bytesRead)
         {
             Node = isToANode ? request.RequestUri.Host : null,
             ReadContent = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
         });
-        if (!isToANode || TunnelRate is not { } rate || body.Length + read < MinDelayedBytes) return;
+        if (!isToANode || TunnelRate is not { } rate || body.Length + bytesRead < MinDelayedBytes) return;
 
-        _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now) + TimeSpan.FromSeconds((double)(body.Length + read) / rate);
+        _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now)
+            + TimeSpan.FromSeconds((double)(body.Length + bytesRead) / rate);
         await Task.Delay(_tunnelFreeAt - clock.Now, clock, cancellation);
     }
 

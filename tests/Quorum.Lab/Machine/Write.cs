@@ -15,13 +15,13 @@ internal sealed partial record Write(string Name, string? Resource = null)
     public bool StopsANode { get; private init; }
 
     /// <summary>Whether the call acquires, renews or releases the cluster's lock.</summary>
-    public bool IsOfTheLock => Name.EndsWith("/roll/lock", StringComparison.Ordinal);
+    public bool IsLockOperation => Name.EndsWith("/roll/lock", StringComparison.Ordinal);
 
     /// <summary>
     /// Whether the call counts as a change. These calls do not count: lock operations, the records of who runs Curl and who locks the
     /// stack, verifications and their log lines, and index refreshes.
     /// </summary>
-    public bool IsAChange => !IsOfTheLock
+    public bool IsAChange => !IsLockOperation
         && Name is not ("CreateLogStream" or "PutLogEvents")
         && Name.Split('/') is not ([.., "roll", "curl" or "stack"] or [.., "_verify" or "_refresh"]);
 
@@ -29,7 +29,7 @@ internal sealed partial record Write(string Name, string? Resource = null)
     /// Whether the call is one of many similar calls: a lock heartbeat, a write proof's document, or a change to a stack resource. A
     /// separate property test covers the stack's resources.
     /// </summary>
-    public bool IsRepeated => IsOfTheLock || Resource is not null || Name.EndsWith("/_create/*", StringComparison.Ordinal);
+    public bool IsRepeated => IsLockOperation || Resource is not null || Name.EndsWith("/_create/*", StringComparison.Ordinal);
 
     /// <returns>Null for a call that only reads.</returns>
     public static Write? Of(HttpRequestMessage request, byte[] body)

@@ -50,9 +50,9 @@ public sealed class ServiceRuleTests
     {
         var inputs = await AppliedInputsAsync(
             DefaultConfig with { DedicatedMasters = true, MasterVolumeSize = 10, VolumeIops = 12_000, VolumeThroughput = 2000 });
-        Assert.Equal(["5000 1250", "12000 2000"], [Speed("es-a0-data"), Speed("es-a1-data")]);
+        Assert.Equal(["5000 1250", "12000 2000"], [IopsAndThroughput("es-a0-data"), IopsAndThroughput("es-a1-data")]);
 
-        string Speed(string volume) => $"{inputs[volume]["iops"]} {inputs[volume]["throughput"]}";
+        string IopsAndThroughput(string volume) => $"{inputs[volume]["iops"]} {inputs[volume]["throughput"]}";
     }
 
     [Theory]

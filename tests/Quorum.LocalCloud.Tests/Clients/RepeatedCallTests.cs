@@ -37,7 +37,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     private WebApplication _server = null!;
     private AwsClients _aws = null!;
     private (int Status, string Code, int Times) _failure;
-    private int _requests;
+    private int _requestCount;
 
     public static MatrixTheoryData<string, int> LostResponses => new(NonIdempotentCalls.Keys, [503, DroppedConnection]);
 
@@ -47,7 +47,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     {
         _failure = (status, "ServiceUnavailable", int.MaxValue);
         var failure = await Record.ExceptionAsync(() => NonIdempotentCalls[call](_aws));
-        Assert.Equal(1, _requests);
+        Assert.Equal(1, _requestCount);
         Assert.Contains($"{call} may or may not", Assert.IsType<AmazonServiceException>(failure).Message);
     }
 
@@ -61,23 +61,23 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     public async Task Stop_LockExpiresBeforeAnAttempt_IsNotSent(string call, int attemptsBefore)
     {
         _failure = (503, "ServiceUnavailable", int.MaxValue);
-        _aws.Permit = () => Task.FromResult<Action?>(() =>
+        _aws.GetLockCheck = () => Task.FromResult<Action?>(() =>
         {
-            if (_requests >= attemptsBefore) throw new TransientPortException("too late");
+            if (_requestCount >= attemptsBefore) throw new TransientPortException("too late");
         });
 
         var failure = await Assert.ThrowsAsync<TransientPortException>(() => LockGuardedCalls[call](_aws));
 
         Assert.Equal("too late", failure.Message);
-        Assert.Equal(attemptsBefore, _requests);
+        Assert.Equal(attemptsBefore, _requestCount);
     }
 
     [Fact]
     public async Task Read_AfterTheLocksTerm_IsSent()
     {
-        _aws.Permit = () => throw new TransientPortException("another run has the lock");
+        _aws.GetLockCheck = () => throw new TransientPortException("another run has the lock");
         await _aws.Ecs.ListServicesAsync(new());
-        Assert.Equal(1, _requests);
+        Assert.Equal(1, _requestCount);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     {
         _failure = (400, "ThrottlingException", 1);
         await NonIdempotentCalls["SendCommand"](_aws);
-        Assert.Equal(2, _requests);
+        Assert.Equal(2, _requestCount);
     }
 
     [Theory]
@@ -96,7 +96,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     {
         _failure = (status, code, 1);
         await WriteAsync();
-        Assert.Equal(2, _requests);
+        Assert.Equal(2, _requestCount);
     }
 
     [Theory]
@@ -151,7 +151,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     private async Task RespondAsync(HttpContext context)
     {
         await context.Request.Body.CopyToAsync(Stream.Null);
-        if (Interlocked.Increment(ref _requests) > _failure.Times) await context.Response.WriteAsync("{}");
+        if (Interlocked.Increment(ref _requestCount) > _failure.Times) await context.Response.WriteAsync("{}");
         else if (_failure.Status == DroppedConnection) context.Abort();
         else
         {

@@ -68,7 +68,7 @@ public sealed class CapacityTests : IAsyncLifetime
             WithoutEndOfSupport(await StatusAsync()));
         var json = JsonNode.Parse((await RunAsync(new StatusCommand(Watch: false, Json: true))).Text)!;
         Assert.Equal(30, (int)json["room"]![0]!["daysToLowWatermark"]!);
-        Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.IssueText);
+        Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Capacity!.IssueText);
         await AssertHistoryIsCachedAsync();
 
         await PutWeekOfUsageAsync(percent: 75, growthPerDay: 1);
@@ -77,15 +77,15 @@ public sealed class CapacityTests : IAsyncLifetime
             "  warning: hot tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days\n"
                 + "      → raise VolumeSize from 500 to ",
             nightlySmoke.Text);
-        Assert.StartsWith("hot tier disks: 75 % used", nightlySmoke.Room!.IssueText);
+        Assert.StartsWith("hot tier disks: 75 % used", nightlySmoke.Capacity!.IssueText);
         _metricReadCount = 0;
-        Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
+        Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Capacity);
         Assert.Equal(0, _metricReadCount);
 
         _stubResponses.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
         Assert.Contains("hot tier disks: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
         _stubResponses.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
-        Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.IssueText);
+        Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Capacity!.IssueText);
 
         await RevertToTheEarlierScriptAsync();
         var status = await StatusAsync();
@@ -133,7 +133,7 @@ public sealed class CapacityTests : IAsyncLifetime
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         foreach (var slot in Slots)
         {
-            var data = Enumerable.Range(0, DiskGrowth.Week + 1).Select(hoursAgo => new
+            var data = Enumerable.Range(0, DiskGrowth.WeekHours + 1).Select(hoursAgo => new
             {
                 MetricName = "DiskUsedBytes",
                 Dimensions = new[] { new { Name = "Cluster", Value = _settings.ClusterName }, new { Name = "Slot", Value = slot } },
@@ -148,7 +148,7 @@ public sealed class CapacityTests : IAsyncLifetime
 
     private async Task<string> StatusAsync() => (await RunAsync(new StatusCommand(Watch: false, Json: false))).Text;
 
-    private async Task<(string Text, CapacityReport? Room)> RunAsync(Command command)
+    private async Task<(string Text, CapacityReport? Capacity)> RunAsync(Command command)
     {
         using var output = new StringWriter { NewLine = "\n" };
         var console = Terminal.Create(output, redirected: true, _ => null);

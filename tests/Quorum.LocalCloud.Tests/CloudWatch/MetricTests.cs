@@ -17,8 +17,12 @@ public sealed class MetricTests : IAsyncLifetime
     [Fact]
     public async Task Get_OfValuesAndSets_GivesEachStatisticByPeriodAndPage()
     {
-        const string set = """ "StatisticValues":{"SampleCount":3,"Sum":30,"Minimum":5,"Maximum":15} """;
-        await PutAsync(Datum(-2 * Hour, "\"Value\":2"), Datum(-2 * Hour + 300, set), Datum(-Hour, "\"Value\":7"), Datum(0, "\"Value\":9"));
+        const string statisticSet = """ "StatisticValues":{"SampleCount":3,"Sum":30,"Minimum":5,"Maximum":15} """;
+        await PutAsync(
+            Datum(-2 * Hour, "\"Value\":2"),
+            Datum(-2 * Hour + 300, statisticSet),
+            Datum(-Hour, "\"Value\":7"),
+            Datum(0, "\"Value\":9"));
 
         (string, string)[] expected = [("Maximum", "[7,15]"), ("Minimum", "[7,2]"), ("Average", "[7,8]"), ("SampleCount", "[1,4]")];
         foreach (var (statistic, values) in expected)
@@ -37,12 +41,12 @@ public sealed class MetricTests : IAsyncLifetime
     [Fact]
     public async Task Calls_BeyondTheLimitsOfAws_AreRefusedAndKeepNothing()
     {
-        var good = Datum(-Hour, "\"Value\":1");
-        (string Said, JsonObject Answer)[] refused =
+        var validDatum = Datum(-Hour, "\"Value\":1");
+        (string Message, JsonObject Answer)[] refused =
         [
-            ("past two weeks", await PutAsync(good, Datum(-14 * Day - Hour, "\"Value\":1"))),
+            ("past two weeks", await PutAsync(validDatum, Datum(-14 * Day - Hour, "\"Value\":1"))),
             ("two hours in the future", await PutAsync(Datum(4 * Hour, "\"Value\":1"))),
-            ("more than 1000", await PutAsync([.. Enumerable.Repeat(good, 1001)])),
+            ("more than 1000", await PutAsync([.. Enumerable.Repeat(validDatum, 1001)])),
             ("parameter Value is invalid", await PutAsync(Datum(0, "\"Value\":1e200"))),
             ("parameter Value is invalid", await PutAsync(Datum(0, "\"Value\":\"NaN\""))),
             ("mutually exclusive", await PutAsync(Datum(0, "\"Value\":1,\"StatisticValues\":{}"))),
@@ -56,7 +60,7 @@ public sealed class MetricTests : IAsyncLifetime
             ("not modelled", await GetAsync(Query(statistic: "p99"))),
         ];
 
-        Assert.All(refused, each => Assert.Contains(each.Said, each.Answer.ToJsonString(), StringComparison.Ordinal));
+        Assert.All(refused, each => Assert.Contains(each.Message, each.Answer.ToJsonString(), StringComparison.Ordinal));
         Assert.Empty(Result(await GetAsync(Query()))["Values"]!.AsArray());
     }
 

@@ -13,7 +13,7 @@ public sealed class DrainingTests
         await cluster.PutAsync(
             "es-a1", "books", """{"settings":{"auto_expand_replicas":"0-1","routing.allocation.require.disk":"fast"}}""");
         await cluster.GreenAsync("es-a1");
-        var (shutdownPath, before) = ($"_nodes/{(await cluster.NodeIdsAsync())[0]}/shutdown", await StateAsync());
+        var (shutdownPath, before) = ($"_nodes/{(await cluster.NodeIdsAsync())[0]}/shutdown", await StateUuidAsync());
 
         await cluster.PutAsync("es-a1", shutdownPath, """{"type":"remove","reason":"test"}""");
 
@@ -24,9 +24,9 @@ public sealed class DrainingTests
             "es-a1", "POST", "_cluster/allocation/explain?filter_path=can_*", """{"index":"books","shard":0,"primary":true}""");
         Assert.Equal("""{"can_remain_on_current_node":"no","can_move_to_other_node":"no"}""", explained.Text);
         Assert.Equal("disk fast\nzone a\n", (await cluster.GetAsync("es-a1", "_cat/nodeattrs?h=attr,value")).Text);
-        Assert.NotEqual(before, await StateAsync());
+        Assert.NotEqual(before, await StateUuidAsync());
 
-        async Task<string> StateAsync() => $"{(await cluster.GetAsync("es-a1", "_cluster/state/version")).Json!["state_uuid"]}";
+        async Task<string> StateUuidAsync() => $"{(await cluster.GetAsync("es-a1", "_cluster/state/version")).Json!["state_uuid"]}";
     }
 
     [Fact]

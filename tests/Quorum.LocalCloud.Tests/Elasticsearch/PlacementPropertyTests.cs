@@ -30,14 +30,14 @@ public sealed class PlacementPropertyTests
             var slots = SlotsOf(random);
             var settings = SettingsOf(random);
 
-            var planned = PredictHealth(slots, settings);
+            var predicted = PredictHealth(slots, settings);
             var health = HealthOfIndex(slots, settings);
 
             // The allocator does not backtrack, so a tight total_shards_per_node can leave a replica unassigned even though it would fit.
-            var hasShardLimit = settings.ContainsKey(Placement.ShardsPerNode) && planned == HealthStatus.Green;
-            var agrees = planned == health || (hasShardLimit && health == HealthStatus.Yellow);
-            Assert.True(agrees, $"seed {seed}: planned {planned}, but {health} with {string.Join(' ', settings)}");
-            seen.Add(planned);
+            var hasShardLimit = settings.ContainsKey(Placement.ShardsPerNode) && predicted == HealthStatus.Green;
+            var agrees = predicted == health || (hasShardLimit && health == HealthStatus.Yellow);
+            Assert.True(agrees, $"seed {seed}: planned {predicted}, but {health} with {string.Join(' ', settings)}");
+            seen.Add(predicted);
         }
 
         Assert.Equal(3, seen.Count);
@@ -45,18 +45,18 @@ public sealed class PlacementPropertyTests
 
     private static List<SlotSpec> SlotsOf(Random random) =>
     [
-        .. Group("hot", ["master", "data_hot", "data_content"], perZone: 1, box: "small"),
+        .. Group("hot", ["master", "data_hot", "data_content"], perZone: 1, boxAttribute: "small"),
         .. Group("more", ["data_hot", "data_content"], random.Next(2), Pick(random, "small", "big")),
-        .. Group("warm", ["data_warm"], random.Next(3), box: "big"),
+        .. Group("warm", ["data_warm"], random.Next(3), boxAttribute: "big"),
     ];
 
-    private static IEnumerable<SlotSpec> Group(string name, string[] roles, int perZone, string box) =>
+    private static IEnumerable<SlotSpec> Group(string name, string[] roles, int perZone, string boxAttribute) =>
         from zone in Zones.Index()
         from number in Enumerable.Range(1, perZone)
         let isMaster = roles.Contains("master")
         select new SlotSpec($"es-{name}-{zone.Item}{number}", zone.Item, zone.Index, isMaster, roles, "m7g.large", 100)
         {
-            Attributes = new Dictionary<string, string> { ["box"] = box },
+            Attributes = new Dictionary<string, string> { ["box"] = boxAttribute },
         };
 
     private static Dictionary<string, string> SettingsOf(Random random)

@@ -83,7 +83,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.DescribeIndicesAsync(["mended"], default));
         await Call(() => Client.RestoreAsync("backup", "first", new([]) { Settings = restoreRequest.Settings }, default));
         await Call(() => Client.ChangeSettingsOfAsync(["mended"], restoreRequest.Settings, default));
-        await Call(() => Client.PrimaryFactsAsync([], default));
+        await Call(() => Client.PrimaryStatisticsAsync([], default));
         await Call(() => Client.RestoredShardsAsync(["mended"], default));
         await Call(() => Client.AllowWritesAsync("mended", default));
         await Client.DeleteIndexAsync("mended", default);
@@ -177,7 +177,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.RunningSnapshotsAsync(default));
         await Call(() => Client.SnapshotProgressAsync(default));
         await Call(() => Client.SnapshotHeadsAsync("backup", "first", default).ToListAsync().AsTask());
-        await Call(() => Client.SnapshotHeadsSinceAsync("backup", DateTimeOffset.UnixEpoch, default));
+        await Call(() => Client.SnapshotSummariesSinceAsync("backup", DateTimeOffset.UnixEpoch, default));
         await Call(() => Client.ContentsOfAsync("backup", "first", default).ToListAsync().AsTask());
         await Call(() => Client.SnapshotsAsync("backup", default));
         await Call(() => Client.SnapshotContentsAsync("backup", "first", default));

@@ -5,9 +5,9 @@ namespace Quorum.LocalCloud.Tests.Specification;
 
 /// <summary>Validates JSON against the specification's types. Each finding contains the field's path, with * for dictionary keys.</summary>
 /// <param name="isUnfiltered">False if <c>filter_path</c> may have removed required fields.</param>
-/// <param name="readsText">Whether numbers and booleans may be strings. Elasticsearch accepts them in requests, but does not respond with
-/// them.</param>
-internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool isUnfiltered, bool readsText)
+/// <param name="acceptsStrings">Whether numbers and booleans may be strings. Elasticsearch accepts them in requests,
+/// but does not respond with them.</param>
+internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool isUnfiltered, bool acceptsStrings)
 {
     private static readonly Dictionary<string, BoundType> NoGenerics = [];
 
@@ -41,21 +41,22 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         {
             ("user_defined_value", _) => [],
             ("literal_value", _) => $"{type["value"]}" == $"{value}" ? [] : [$"{path} is not {type["value"]}"],
-            ("array_of", JsonArray items) => items.SelectMany(item => Inner(type["value"]!, item, $"{path}[]")),
-            ("dictionary_of", JsonObject pairs) => pairs.SelectMany(pair => Inner(type["value"]!, pair.Value, $"{path}.*")),
+            ("array_of", JsonArray items) => items.SelectMany(item => CheckInner(type["value"]!, item, $"{path}[]")),
+            ("dictionary_of", JsonObject pairs) => pairs.SelectMany(pair => CheckInner(type["value"]!, pair.Value, $"{path}.*")),
             ("array_of", _) => [$"{path} is no list"],
             ("dictionary_of", _) => [$"{path} is no object"],
             // Report the union member that matches best: its JSON kind must fit, and it must have the fewest findings.
-            ("union_of", _) => Items(type["items"]).Select(choice => Inner(choice, value, path).ToList())
+            ("union_of", _) => Items(type["items"]).Select(choice => CheckInner(choice, value, path).ToList())
                 .MinBy(differences =>
                     (differences.Exists(difference => difference.StartsWith($"{path} ", StringComparison.Ordinal)), differences.Count))!,
-            _ => Instance(bound, value, path),
+            _ => CheckInstance(bound, value, path),
         };
 
-        IEnumerable<string> Inner(JsonNode inner, JsonNode? part, string innerPath) => Check(bound with { Type = inner }, part, innerPath);
+        IEnumerable<string> CheckInner(JsonNode inner, JsonNode? part, string innerPath) =>
+            Check(bound with { Type = inner }, part, innerPath);
     }
 
-    private IEnumerable<string> Instance(BoundType bound, JsonNode? value, string path)
+    private IEnumerable<string> CheckInstance(BoundType bound, JsonNode? value, string path)
     {
         var name = bound.Type["type"]!;
         if (bound.Generics.TryGetValue(Key(name), out var typeArgument)) return Check(typeArgument, value, path);
@@ -71,8 +72,8 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
     {
         ("string", JsonValueKind.String) or ("number", JsonValueKind.Number) or ("null", JsonValueKind.Null) => true,
         ("boolean", JsonValueKind.True or JsonValueKind.False) => true,
-        ("number", JsonValueKind.String) => readsText && double.TryParse($"{value}", out _),
-        ("boolean", JsonValueKind.String) => readsText && $"{value}" is "true" or "false",
+        ("number", JsonValueKind.String) => acceptsStrings && double.TryParse($"{value}", out _),
+        ("boolean", JsonValueKind.String) => acceptsStrings && $"{value}" is "true" or "false",
         _ => false,
     };
 
@@ -92,10 +93,10 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
     private IEnumerable<string> CheckFields(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
     {
         if (value is not JsonObject given) return [$"{path} is no object"];
-        var lineage = BaseTypes(definition, generics).ToList();
-        var fields = lineage.SelectMany(each => Items(each.Type["properties"] ?? each.Type["body"]?["properties"])
+        var typeHierarchy = BaseTypes(definition, generics).ToList();
+        var fields = typeHierarchy.SelectMany(each => Items(each.Type["properties"] ?? each.Type["body"]?["properties"])
             .Select(field => each with { Type = field })).DistinctBy(field => $"{field.Type["name"]}").ToList();
-        var additionalFieldType = lineage.SelectMany(each => Items(each.Type["behaviors"])
+        var additionalFieldType = typeHierarchy.SelectMany(each => Items(each.Type["behaviors"])
             .Where(behavior => $"{behavior["type"]!["name"]}".StartsWith("AdditionalPropert", StringComparison.Ordinal))
             .Select(behavior => each with { Type = behavior["generics"]![1]! })).FirstOrDefault();
         var missing = from field in fields

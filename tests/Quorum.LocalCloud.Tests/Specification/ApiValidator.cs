@@ -62,14 +62,14 @@ internal sealed class ApiValidator(JsonNode schema)
         var common = Items(request["attachedBehaviors"]).SelectMany(behavior => Items(_types[$"_spec_utils.{behavior}"]["properties"]));
         if (Items(request["query"]).Concat(common).FirstOrDefault(each => IsNamed(each, name)) is not { } parameter)
             return [$"?{name} is unknown"];
-        var types = new ApiTypes(_types, isUnfiltered: true, readsText: true);
+        var types = new ApiTypes(_types, isUnfiltered: true, acceptsStrings: true);
         return text.Split(',').SelectMany(value => types.CheckValue(parameter["type"]!, value, $"?{name}"));
     }
 
     private IEnumerable<string> CheckRequest(JsonNode endpoint, JsonNode request, string body)
     {
         if (body.Length == 0) return (bool?)endpoint["requestBodyRequired"] == true ? ["request is missing"] : [];
-        var types = new ApiTypes(_types, isUnfiltered: true, readsText: true);
+        var types = new ApiTypes(_types, isUnfiltered: true, acceptsStrings: true);
         // Only the action lines are checked, because any JSON is a valid document. In Quorum's bulk requests, every second line is an
         // action.
         return $"{endpoint["name"]}" == "bulk"
@@ -82,7 +82,7 @@ internal sealed class ApiValidator(JsonNode schema)
     {
         if (exchange.ResponseBody.Length == 0)
             return exchange.Method == "HEAD" || $"{response["body"]!["kind"]}" == "no_body" ? [] : ["answer is missing"];
-        var (types, answer) = (new ApiTypes(_types, isUnfiltered, readsText: false), JsonNode.Parse(exchange.ResponseBody));
+        var (types, answer) = (new ApiTypes(_types, isUnfiltered, acceptsStrings: false), JsonNode.Parse(exchange.ResponseBody));
         return exchange.Status >= 400 && answer?["error"] is not null
             ? types.CheckNamed("_types.ErrorResponseBase", answer, "error")
             : types.CheckBody(response, response["body"]!, answer, "answer");

@@ -78,13 +78,14 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
     }
 
     private static bool CanHoldMarker(Exchange exchange) =>
-        exchange.Status < 300 && exchange.ResponseBody.StartsWith('{') && !IsSurvey(exchange);
+        exchange.Status < 300 && exchange.ResponseBody.StartsWith('{') && !IsMemberDiscovery(exchange);
 
     /// <summary>
     /// Recognizes the request that a multi-node client occasionally sends to find a cluster member. The replay client knows only one node,
     /// so it does not send this request.
     /// </summary>
-    private static bool IsSurvey(Exchange exchange) => exchange.Target.Contains("=cluster_uuid,master_node", StringComparison.Ordinal);
+    private static bool IsMemberDiscovery(Exchange exchange) =>
+        exchange.Target.Contains("=cluster_uuid,master_node", StringComparison.Ordinal);
 
     /// <summary>Responds to each request with the next response that was recorded for the same method and URL.</summary>
     private static StubHandler Playback(List<Exchange> remaining, string marker) => new(request =>

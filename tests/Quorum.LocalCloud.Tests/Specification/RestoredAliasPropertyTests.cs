@@ -26,15 +26,15 @@ public sealed class RestoredAliasPropertyTests
         var repository = new Dictionary<string, string?> { ["location"] = SimulatedCluster.SnapshotPath };
         await cluster.Client.PutRepositoryAsync("backup", "fs", repository, default);
 
-        var pairs = AliasBodies.SelectMany(_ => AliasBodies, (saved, today) => (saved, today));
-        foreach (var (number, (saved, today)) in pairs.Index())
+        var pairs = AliasBodies.SelectMany(_ => AliasBodies, (saved, current) => (saved, current));
+        foreach (var (number, (saved, current)) in pairs.Index())
         {
             var restored = $"products{number}";
             var alias = $"offers{number}";
             await CreateAsync(cluster, restored, alias, saved);
             await cluster.MustSendAsync("PUT", $"/_snapshot/backup/{restored}?wait_for_completion=true");
             await cluster.MustSendAsync("DELETE", $"/{restored}");
-            await CreateAsync(cluster, $"catalogue{number}", alias, today);
+            await CreateAsync(cluster, $"catalogue{number}", alias, current);
 
             using var superuser = cluster.LogIn("elastic");
             var writtenIndices = new ConcurrentBag<string?>();
@@ -47,7 +47,7 @@ public sealed class RestoredAliasPropertyTests
             await RestoreAsync(cluster, restored, writeAfterEachRequest);
 
             Assert.NotEmpty(writtenIndices);
-            Assert.False(writtenIndices.Contains(restored), $"a write went astray: saved {saved}, today {today}");
+            Assert.False(writtenIndices.Contains(restored), $"a write went astray: saved {saved}, today {current}");
             Assert.Equal([$"catalogue{number}"], (await cluster.Client.AliasesAsync(default))[alias]);
             await cluster.MustSendAsync("PUT", $"/{restored}/_doc/afterwards", "{}");
         }

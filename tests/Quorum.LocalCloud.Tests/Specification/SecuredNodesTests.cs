@@ -38,7 +38,7 @@ public sealed class SecuredNodesTests
             """);
         foreach (var index in new[] { "old", "new" })
             await cluster.MustSendAsync("PUT", $"/{index}", """{"settings":{"index.lifecycle.name":"small","index.hidden":true}}""");
-        Assert.Empty(await ShrinkingAsync());
+        Assert.Empty(await ShrinkingIndicesAsync());
 
         await cluster.MustSendAsync("POST", "/_ilm/move/old", """
             {"current_step":{"phase":"new","action":"complete","name":"complete"},
@@ -49,13 +49,13 @@ public sealed class SecuredNodesTests
              "next_step":{"phase":"warm","action":"forcemerge","name":"forcemerge"}}
             """);
 
-        Assert.Equal(["old"], await ShrinkingAsync());
+        Assert.Equal(["old"], await ShrinkingIndicesAsync());
 
         // The cluster state still has the step, but ILM has let go of the index.
         await cluster.MustSendAsync("PUT", "/old/_settings", """{"index.lifecycle.name":null}""");
-        Assert.Empty(await ShrinkingAsync());
+        Assert.Empty(await ShrinkingIndicesAsync());
 
-        async Task<IEnumerable<string>> ShrinkingAsync() =>
+        async Task<IEnumerable<string>> ShrinkingIndicesAsync() =>
             (await new ClusterReader(client, goal, [], new ShardTable(), DateTimeOffset.UtcNow).ReadAsync(default)).Shrinking;
     }
 

@@ -37,7 +37,7 @@ public sealed class SessionTests : IAsyncLifetime
         _cloud = await TestCloud.StartAsync();
         await Graphs.ApplyAsync(_cloud, JsonNode.Parse(await GraphExport.ExportAsync(Config, "test"))!.AsObject());
         _ssm = ClientForJob("first");
-        await BastionFixture.AgentAsync(_ssm, Running("")!.Id);
+        await BastionFixture.AgentAsync(_ssm, RunningInstance("")!.Id);
     }
 
     [Theory]
@@ -48,9 +48,9 @@ public sealed class SessionTests : IAsyncLifetime
     [InlineData(Document, "portNumber", "9300", "InvalidParameters")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task StartSession_AnotherDocumentHostOrPort_IsRefused(string? document, string name, string value, string code) =>
-        Assert.Equal(code, await CodeAsync(() => _ssm.StartSessionAsync(new()
+        Assert.Equal(code, await ErrorCodeAsync(() => _ssm.StartSessionAsync(new()
         {
-            Target = Running("")!.Id,
+            Target = RunningInstance("")!.Id,
             DocumentName = document,
             Parameters = new() { ["host"] = [Node], [name] = [value] },
         })));
@@ -60,12 +60,13 @@ public sealed class SessionTests : IAsyncLifetime
     {
         var id = (await StartAsync()).SessionId;
         using var other = ClientForJob("second");
-        Assert.Equal("AccessDeniedException", await CodeAsync(() => other.TerminateSessionAsync(new() { SessionId = id })));
+        Assert.Equal("AccessDeniedException", await ErrorCodeAsync(() => other.TerminateSessionAsync(new() { SessionId = id })));
         await _ssm.TerminateSessionAsync(new() { SessionId = id });
         Assert.Empty(SessionManager.Active);
 
         await TestCloud.UntilAsync(
-            async () => (await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => CodeAsync(StartAsync)))).Contains("ThrottlingException"),
+            async () => (await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => ErrorCodeAsync(StartAsync))))
+                .Contains("ThrottlingException"),
             "throttling");
     }
 
@@ -78,7 +79,7 @@ public sealed class SessionTests : IAsyncLifetime
         server.Start();
         _ = EchoAsync(server);
         using var route = _cloud.World.Get<PrivateNetwork>().Open(
-            new(IPAddress.Parse(Running("es-a1")!.Address), 9200),
+            new(IPAddress.Parse(RunningInstance("es-a1")!.Address), 9200),
             cancellation => PrivateNetwork.DialLoopbackAsync(((IPEndPoint)server.LocalEndpoint).Port, cancellation));
         using var ec2 = new AmazonEC2Client(_cloud.Key, _cloud.Config<AmazonEC2Config>());
         var clock = new ManualClock { OnDelay = Task.Delay };
@@ -93,12 +94,12 @@ public sealed class SessionTests : IAsyncLifetime
         SessionManager.IdleLimit = TimeSpan.MaxValue;
         await RoundTripAsync(10);
 
-        await ReplaceAsync("");
+        await ReplaceInstanceAsync("");
         await UntilAsync(() => tunnels.ProcessIds.Count == 0, "the end of the old bastion's session");
         await RoundTripAsync(10);
-        Assert.Equal(Running("")!.Id, Assert.Single(SessionManager.Active).Target);
+        Assert.Equal(RunningInstance("")!.Id, Assert.Single(SessionManager.Active).Target);
 
-        await ReplaceAsync("es-a1");
+        await ReplaceInstanceAsync("es-a1");
         await Assert.ThrowsAsync<IOException>(() => RoundTripAsync(1));
         clock.Advance(SessionTunnels.SuspectTunnelLifetime);
         await RoundTripAsync(10);
@@ -121,11 +122,11 @@ public sealed class SessionTests : IAsyncLifetime
             Assert.Equal(sent, received);
         }
 
-        async Task ReplaceAsync(string slot)
+        async Task ReplaceInstanceAsync(string slot)
         {
-            await ec2.TerminateInstancesAsync(new() { InstanceIds = [Running(slot)!.Id] });
-            await UntilAsync(() => Running(slot) is not null, "the next instance");
-            await BastionFixture.AgentAsync(_ssm, Running(slot)!.Id);
+            await ec2.TerminateInstancesAsync(new() { InstanceIds = [RunningInstance(slot)!.Id] });
+            await UntilAsync(() => RunningInstance(slot) is not null, "the next instance");
+            await BastionFixture.AgentAsync(_ssm, RunningInstance(slot)!.Id);
         }
     }
 
@@ -137,7 +138,7 @@ public sealed class SessionTests : IAsyncLifetime
 
     private static Task UntilAsync(Func<bool> condition, string what) => TestCloud.UntilAsync(() => Task.FromResult(condition()), what);
 
-    private static async Task<string?> CodeAsync(Func<Task> call) =>
+    private static async Task<string?> ErrorCodeAsync(Func<Task> call) =>
         (await Record.ExceptionAsync(call) as AmazonServiceException)?.ErrorCode;
 
     private static async Task EchoAsync(TcpListener server)
@@ -150,9 +151,14 @@ public sealed class SessionTests : IAsyncLifetime
     }
 
     private Task<Amazon.SimpleSystemsManagement.Model.StartSessionResponse> StartAsync() =>
-        _ssm.StartSessionAsync(new() { Target = Running("")!.Id, DocumentName = Document, Parameters = new() { ["host"] = [Node] } });
+        _ssm.StartSessionAsync(new()
+        {
+            Target = RunningInstance("")!.Id,
+            DocumentName = Document,
+            Parameters = new() { ["host"] = [Node] }
+        });
 
-    private InventoryInstance? Running(string slot) =>
+    private InventoryInstance? RunningInstance(string slot) =>
         _cloud.World.Do(() => _cloud.World.Get<Inventory>().Instances.Find(one => one.Slot == slot && one.Runs));
 
     private AmazonSimpleSystemsManagementClient ClientForJob(string name)

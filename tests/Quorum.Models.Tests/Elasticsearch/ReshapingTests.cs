@@ -73,7 +73,7 @@ public sealed class ReshapingTests
     [InlineData(68, 2, "COMPLETE")]
     [InlineData(72, 1, "STALLED")]
     [InlineData(86, 0, "STALLED")]
-    public void Removal_OntoAFillingDisk_CountsCopiesOnTheirWay(int usedGiB, int moved, string status)
+    public void Removal_OntoAFillingDisk_CountsCopiesOnTheirWay(int usedGiB, int movedCopies, string status)
     {
         FormCluster(("es-a2", Hot));
         _scene.Index(shards: 2, replicas: 0, bytes: 10 * GiB);
@@ -81,7 +81,7 @@ public sealed class ReshapingTests
         _scene.Volume("es-b2").OtherBytes = usedGiB * GiB;
         var target = Start("es-b2", Hot);
 
-        Assert.Equal((status, moved), (MarkForRemoval("es-a2"), target.Copies));
+        Assert.Equal((status, movedCopies), (MarkForRemoval("es-a2"), target.Copies));
     }
 
     [Fact]
@@ -171,8 +171,8 @@ public sealed class ReshapingTests
     {
         FormCluster(("es-a2", NodeRoles.Master));
         ExcludeFromVoting("es-b2");
-        var late = Start("es-b2", NodeRoles.Master);
-        Assert.DoesNotContain(late.Id, _scene.State.VotingConfiguration);
+        var lateMaster = Start("es-b2", NodeRoles.Master);
+        Assert.DoesNotContain(lateMaster.Id, _scene.State.VotingConfiguration);
     }
 
     [Fact]
@@ -180,9 +180,9 @@ public sealed class ReshapingTests
     {
         string[] masters = ["es-a0", "es-b0", "es-c0"];
         FormCluster(("es-a2", Hot));
-        foreach (var (fresh, old) in masters.Zip(_scene.Masters))
+        foreach (var (newMaster, old) in masters.Zip(_scene.Masters))
         {
-            Start(fresh, NodeRoles.Master);
+            Start(newMaster, NodeRoles.Master);
             ExcludeFromVoting(old);
             Stop(old);
             Assert.True(Start(old, Hot, start => start with { SeedHosts = masters }).Joined);

@@ -6,11 +6,11 @@ public sealed class SavingTests
 {
     private readonly Scene _scene = Scene.Formed();
     private long[] _savedInSync = [];
-    private int _saves;
+    private int _saveCount;
 
     public SavingTests() => _scene.Model.MetadataChanged += state =>
     {
-        _saves++;
+        _saveCount++;
         _savedInSync = [.. state.Indices.SelectMany(index => index.Shards).SelectMany(shard => shard.InSync)];
     };
 
@@ -20,7 +20,7 @@ public sealed class SavingTests
         _scene.Index(shards: 100);
 
         Assert.Equal(200, _savedInSync.Length);
-        Assert.InRange(_saves, 1, 10);
+        Assert.InRange(_saveCount, 1, 10);
     }
 
     [Theory]

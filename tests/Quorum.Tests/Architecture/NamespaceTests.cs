@@ -5,13 +5,13 @@ namespace Quorum.Tests.Architecture;
 /// <summary>Checks that each type's namespace matches its folder, unless the type was already released in another namespace.</summary>
 public sealed class NamespaceTests
 {
-    private const string List = "tests/Quorum.Tests/Architecture/released-namespaces.txt";
+    private const string ExceptionsFile = "tests/Quorum.Tests/Architecture/released-namespaces.txt";
 
     private static readonly string[] Projects =
         [.. Directory.EnumerateDirectories(Path.Combine(Repository.Root, "src")).Select(folder => Path.GetFileName(folder))];
 
     private static string[] ListedExceptions =>
-        [.. File.ReadLines(Path.Combine(Repository.Root, List)).Where(line => !line.StartsWith('#'))];
+        [.. File.ReadLines(Path.Combine(Repository.Root, ExceptionsFile)).Where(line => !line.StartsWith('#'))];
 
     [Fact]
     public void Types_OutsideTheNamespaceOfTheirFolder_AreExactlyThoseOfTheList()

@@ -7,7 +7,7 @@ namespace Quorum.Tests.Capacity;
 public sealed class GrowthTests
 {
     private const int Seeds = 40, LowWatermark = 85;
-    private const double OnePercent = 3 * 500.0 * (1L << 30) / 100, Noise = 0.15;
+    private const double BytesPerPercent = 3 * 500.0 * (1L << 30) / 100, Noise = 0.15;
 
     private static readonly Dictionary<string, Func<Random, Series>> Growing = new()
     {
@@ -55,7 +55,7 @@ public sealed class GrowthTests
     {
         var random = new Random(seed);
         var series = Growing[shape](random);
-        var trueDay = Enumerable.Range(0, 365 * 24).Select(hour => hour / 24.0).First(day => series.Used(day) >= LowWatermark);
+        var trueDay = Enumerable.Range(0, 365 * 24).Select(hour => hour / 24.0).First(day => series.UsedPercent(day) >= LowWatermark);
 
         Assert.InRange(Forecast(series, random).DaysToLowWatermark ?? -1, 0.9 * trueDay, 1.1 * trueDay);
     });
@@ -113,10 +113,13 @@ public sealed class GrowthTests
                let day = -hoursAgo / 24.0
                select hoursAgo >= Math.Round(series.Days * 24) || series.IsGap(day)
                    ? double.NaN
-                   : (series.Used(day) + random.Between(-Noise, Noise)) * OnePercent,
+                   : (series.UsedPercent(day) + random.Between(-Noise, Noise)) * BytesPerPercent,
         ];
         SlotDisk[] disks =
-            [.. "abc".Select(zone => new SlotDisk(TierTests.Slot($"es-{zone}1"), 100 * OnePercent / 3, series.Used(0) * OnePercent / 3))];
+        [
+            .. "abc".Select(zone => new SlotDisk(
+                TierTests.Slot($"es-{zone}1"), 100 * BytesPerPercent / 3, series.UsedPercent(0) * BytesPerPercent / 3))
+        ];
         return TierForecast.From(new("data", disks, [], DiskWatermark.Parse(null)), hourlyBytes).ToReport(hasGroups: false, _ => "");
     }
 
@@ -128,14 +131,14 @@ public sealed class GrowthTests
 
     private static Series WithStep(Series series, double daysAgo, double height, double rampDays = 0) => series with
     {
-        Used = day => series.Used(day) - height * Math.Clamp((-daysAgo - day) / (rampDays + 1e-9), 0, 1),
+        UsedPercent = day => series.UsedPercent(day) - height * Math.Clamp((-daysAgo - day) / (rampDays + 1e-9), 0, 1),
     };
 
     /// <summary>Adds a sawtooth pattern whose peaks follow the original series.</summary>
     private static Series WithSawtooth(Random random, Series series, double days)
     {
         var (height, phase) = (random.Between(5, 15), random.NextDouble());
-        return series with { Used = day => series.Used(day) - height * (1 - Fraction(day / days + phase)) };
+        return series with { UsedPercent = day => series.UsedPercent(day) - height * (1 - Fraction(day / days + phase)) };
     }
 
     /// <summary>Removes data points: one continuous gap of up to 36 hours, and a random tenth of the other hours.</summary>
@@ -161,9 +164,9 @@ public sealed class GrowthTests
 
     private static double Fraction(double number) => number - Math.Floor(number);
 
-    /// <param name="Used">The disk usage on a given day. It also covers future days, so that a test can compute the correct
+    /// <param name="UsedPercent">The disk usage on a given day. It also covers future days, so that a test can compute the correct
     /// forecast.</param>
-    private sealed record Series(Func<double, double> Used)
+    private sealed record Series(Func<double, double> UsedPercent)
     {
         public double Days { get; init; } = 7;
 

@@ -57,12 +57,12 @@ public sealed class TierTests
     [Fact]
     public void Sum_OfSlotsThatJoinLeaveAndFallSilent_CountsEachWhileItIsThere()
     {
-        const double none = double.NaN;
+        const double gap = double.NaN;
 
         var sum = Tier.Sum(
-            [[none, 6, 4, 1, none, none], [none, none, 2, 5, 6, 6], [none, 3, none, 3, 3, 3], [none, none, none, none, none, none]]);
+            [[gap, 6, 4, 1, gap, gap], [gap, gap, 2, 5, 6, 6], [gap, 3, gap, 3, 3, 3], [gap, gap, gap, gap, gap, gap]]);
 
-        Assert.Equal([none, 9, none, 9, 9, 9], sum);
+        Assert.Equal([gap, 9, gap, 9, 9, 9], sum);
     }
 
     /// <summary>Both cases hold the same amount of data: before and after the volumes grow to the recommended size.</summary>
@@ -83,9 +83,12 @@ public sealed class TierTests
     [InlineData("90%", null, 500, "in 36 days")]
     [InlineData("100gb", null, 500, "in 24 days")]
     [InlineData("85%", 200 * GiB, 8000, "in 46 days")]
-    public void Days_WithAnotherWatermark_FollowIt(string low, double? headroom, int gib, string expected)
+    public void Days_WithAnotherWatermark_FollowIt(string lowWatermark, double? headroom, int gib, string expected)
     {
-        var tier = Tiers(ThreeSlots(), gib, 61).Single() with { Low = DiskWatermark.Parse(low) with { Headroom = headroom } };
+        var tier = Tiers(ThreeSlots(), gib, 61).Single() with
+        {
+            LowWatermark = DiskWatermark.Parse(lowWatermark) with { Headroom = headroom }
+        };
 
         Assert.Contains(expected, Forecast(tier, gibADay: 3 * gib * 0.008).Lines[0], StringComparison.Ordinal);
     }
@@ -105,10 +108,10 @@ public sealed class TierTests
         var tier = Tiers(ThreeSlots(), 500, 80).Single();
         var (unknown, flat, filling) = (new TierForecast(tier, null).ToReport(false, _ => ""), Forecast(tier, 0), Forecast(tier, 15));
 
-        Assert.Equal(["", "", "enough"], [Issue(), Issue(flat, unknown), Issue(flat)]);
-        Assert.Contains("the low watermark in 5 days\n  → raise VolumeSize", Issue(unknown, filling), StringComparison.Ordinal);
+        Assert.Equal(["", "", "enough"], [IssueTextOf(), IssueTextOf(flat, unknown), IssueTextOf(flat)]);
+        Assert.Contains("the low watermark in 5 days\n  → raise VolumeSize", IssueTextOf(unknown, filling), StringComparison.Ordinal);
 
-        static string Issue(params TierCapacity[] tiers) => new CapacityReport(tiers).IssueText;
+        static string IssueTextOf(params TierCapacity[] tiers) => new CapacityReport(tiers).IssueText;
     }
 
     [Fact]
@@ -116,7 +119,9 @@ public sealed class TierTests
         .Problems("GetMetricData", SlotMetrics.Request("search", "DiskUsedBytes", ["es-a1", "es-b1"], DateTimeOffset.UnixEpoch, 361)));
 
     private static TierCapacity Forecast(Tier tier, double gibADay) => TierForecast
-        .From(tier, [.. Enumerable.Range(1 - DiskGrowth.Week, DiskGrowth.Week).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
+        .From(
+            tier,
+            [.. Enumerable.Range(1 - DiskGrowth.WeekHours, DiskGrowth.WeekHours).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
         .ToReport(hasGroups: false, gib => $"{gib} GiB");
 
     private static SlotOutputs[] ThreeSlots() => [.. "abc".Select(zone => Slot($"es-{zone}1"))];

@@ -25,10 +25,10 @@ public sealed class CertificateDatesTests
     {
         var interrupted = Dates(ageInDays: 1) with { Slots = Dates(ageInDays: 300).Slots };
 
-        Assert.Equal("earlier", Dates(ageInDays: 100).NextRenewal);
-        Assert.Equal("earlier", (Dates(ageInDays: 300) with { Slots = [] }).NextRenewal);
-        Assert.Equal($"{Now:s}", Dates(ageInDays: 300).NextRenewal);
-        Assert.Equal($"{Now.AddDays(-1):s}", interrupted.NextRenewal);
+        Assert.Equal("earlier", Dates(ageInDays: 100).NextRenewalLabel);
+        Assert.Equal("earlier", (Dates(ageInDays: 300) with { Slots = [] }).NextRenewalLabel);
+        Assert.Equal($"{Now:s}", Dates(ageInDays: 300).NextRenewalLabel);
+        Assert.Equal($"{Now.AddDays(-1):s}", interrupted.NextRenewalLabel);
     }
 
     [Fact]
@@ -44,9 +44,14 @@ public sealed class CertificateDatesTests
     /// <param name="ageInDays">The days since the nodes' certificates were signed.</param>
     private static CertificateDates Dates(int ageInDays, int caDaysLeft = 1000)
     {
-        var signed = Now.AddDays(-ageInDays);
-        var expiresAt = signed + CertificateAuthority.NodeValidity;
+        var signedAt = Now.AddDays(-ageInDays);
+        var expiresAt = signedAt + CertificateAuthority.NodeValidity;
         var state = TlsState.First with { Renewal = "earlier" };
-        return new(Now, state, new(signed, expiresAt, expiresAt), new(signed, Now.AddDays(caDaysLeft)), [new("es-a1", expiresAt, null)]);
+        return new(
+            Now,
+            state,
+            new(signedAt, expiresAt, expiresAt),
+            new(signedAt, Now.AddDays(caDaysLeft)),
+            [new("es-a1", expiresAt, null)]);
     }
 }

@@ -141,7 +141,7 @@ public sealed class CompatibilityCheckTests : IDisposable
 
     [Fact]
     public void Watermark_InAVariableOfTheDockerfile_IsRefusedToo() =>
-        Assert.Contains("volume of 100 GiB", _folder.Steps($"ENV {WatermarkSetting}.flood_stage=200gb").Refusal());
+        Assert.Contains("volume of 100 GiB", _folder.AppendSteps($"ENV {WatermarkSetting}.flood_stage=200gb").Refusal());
 
     [Fact]
     public void Attribute_OfTheImage_IsOnEveryNode()
@@ -213,7 +213,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [Fact]
     public void File_ThatAStepOfTheDockerfileMayBring_IsOnlyWarnedOf()
     {
-        _folder.Steps("RUN touch config/words.txt");
+        _folder.AppendSteps("RUN touch config/words.txt");
         const string component = "template: {settings: {analysis.filter.f: {type: stop, stopwords_path: words.txt}}}";
 
         Assert.StartsWith("warning: ", Plan((Component, component)));
@@ -232,7 +232,7 @@ public sealed class CompatibilityCheckTests : IDisposable
             ("slm/daily.yml", "name: <d-{now/d}>\nschedule: 0 0 3 * * ?\nrepository: quorum"),
             (Policy, "policy: {phases: {delete: {actions: {wait_for_snapshot: {policy: daily}, delete: {}}}}}"));
 
-        var lines = ChangeSet.Between(Applied(policies), [policies[1]]).Lines();
+        var lines = ChangeSet.Between(ContentWith(policies), [policies[1]]).Lines();
 
         Assert.Contains("keep snapshot policy daily: it is no longer declared, but lifecycle policy p uses it", lines);
     }
@@ -244,7 +244,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     public void Component_Changed_ReportsThatExistingIndicesStay(string indices, string? note)
     {
         (string, string) template = (Template, "index_patterns: a-*\ncomposed_of: [part]");
-        var content = Applied(ClusterFolderTests.Read((Component, "template: {}"), template));
+        var content = ContentWith(ClusterFolderTests.Read((Component, "template: {}"), template));
         content.Indices.AddRange(indices.Split(' ').Select(name => new IndexSettings(name, new Dictionary<string, string>())));
         var changed = ClusterFolderTests.Read((Component, "template: {settings: {number_of_shards: 2}}"), template);
 
@@ -253,7 +253,7 @@ public sealed class CompatibilityCheckTests : IDisposable
         Assert.Equal(note, change.Note?.Split(';')[0]);
     }
 
-    private static ClusterContent Applied(IEnumerable<Definition> definitions)
+    private static ClusterContent ContentWith(IEnumerable<Definition> definitions)
     {
         var content = new ClusterContent();
         foreach (var each in definitions)

@@ -57,11 +57,11 @@ public sealed class ElasticManagedTests
     }
 
     private static IReadOnlyList<Id> ManualDefinitions(string kind, string name, string body) =>
-        ChangeSet.Between(Content(kind, name, body), []).ByHand;
+        ChangeSet.Between(Content(kind, name, body), []).ManuallyCreated;
 
     private static ClusterContent Content(string kind, string name, string body)
     {
-        var id = new Id(Kind.InOrder.Single(each => each.Folder == kind), name);
+        var id = new Id(Kind.InApplyOrder.Single(each => each.Folder == kind), name);
         return new() { Stored = { [id] = new(id, JsonNode.Parse(body)!) } };
     }
 }

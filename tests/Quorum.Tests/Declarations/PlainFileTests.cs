@@ -89,9 +89,9 @@ public sealed class PlainFileTests : IDisposable
             var tags = parts.Index().Where(part => part.Item is ['{', '{', '#' or '^' or '/', ..]).ToArray();
             parts.RemoveAt(random.GetItems(tags, 1)[0].Index);
             var broken = string.Concat(parts);
-            var fault = MustacheSyntax.Check(broken);
-            Assert.NotNull(fault);
-            Assert.StartsWith(fault.Tag, broken[fault.Offset..]);
+            var syntaxError = MustacheSyntax.Check(broken);
+            Assert.NotNull(syntaxError);
+            Assert.StartsWith(syntaxError.Tag, broken[syntaxError.Offset..]);
         }
 
         IEnumerable<string> Section(int depth)

@@ -30,7 +30,7 @@ public sealed class RetentionTests
     [InlineData("settings", "\"#\"", "-1", "90d")]
     public void Change_ThatKeepsLess_IsACutAndItsOppositeIsNone(string folder, string json, string longer, string shorter)
     {
-        var id = new Id(Kind.InOrder.Single(kind => kind.Folder == folder), "data_streams.lifecycle.retention.max");
+        var id = new Id(Kind.InApplyOrder.Single(kind => kind.Folder == folder), "data_streams.lifecycle.retention.max");
 
         Assert.Single(Reductions(longer, shorter));
         Assert.Empty(Reductions(shorter, longer));

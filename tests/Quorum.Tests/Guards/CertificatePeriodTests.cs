@@ -23,8 +23,8 @@ public sealed class CertificatePeriodTests
         var dates = Dates with
         {
             Slots = [new("es-a1", Day(200), new(Day(-9), Day(90))), new("es-b1", Day(nodeExpiry), new(Day(-2), Day(httpsExpiry)))],
-            Signed = Dates.Signed with { Ends = Day(storedExpiry) },
-            FormerSigned = Dates.Signed with { Ends = Day(formerExpiry) },
+            Signing = Dates.Signing with { Ends = Day(storedExpiry) },
+            FormerSigning = Dates.Signing with { Ends = Day(formerExpiry) },
         };
 
         Assert.Equal(Day(10), dates.FirstExpiry);
@@ -35,18 +35,18 @@ public sealed class CertificatePeriodTests
     [InlineData(0, true)]
     public void Deadline_AtItsExactTime_IsReached(int seconds, bool isReached)
     {
-        var withHttps = At(Day(50)) with { Slots = [new("es-a1", Day(200), new(Day(-9), Day(50)))] };
+        var withHttps = DatesAt(Day(50)) with { Slots = [new("es-a1", Day(200), new(Day(-9), Day(50)))] };
 
-        Assert.Equal(isReached, At(Dates.NodesDueFrom).AreNodesDue);
-        Assert.Equal(isReached, At(Dates.CaDueFrom).IsCaDue);
-        Assert.Equal(isReached, At(Day(200)).RefusalIfExpired() is not null);
+        Assert.Equal(isReached, DatesAt(Dates.NodesDueFrom).AreNodesDue);
+        Assert.Equal(isReached, DatesAt(Dates.CaDueFrom).IsCaDue);
+        Assert.Equal(isReached, DatesAt(Day(200)).RefusalIfExpired() is not null);
         Assert.Equal(isReached, withHttps.HasHttpsExpired);
 
-        CertificateDates At(DateTimeOffset deadline) => Dates with { Now = deadline.AddSeconds(seconds) };
+        CertificateDates DatesAt(DateTimeOffset deadline) => Dates with { Now = deadline.AddSeconds(seconds) };
     }
 
     [Fact]
-    public void StoredCertificates_SignedYesterday_AreFreshWhateverTheNodesStillUse() => Assert.False(Dates.AreStale);
+    public void StoredCertificates_SignedYesterday_AreFreshWhateverTheNodesStillUse() => Assert.False(Dates.MayRenewEarly);
 
     [Fact]
     public void Nodes_StartedBetweenSignings_EachKeepTheExpiryOfTheirOwnCertificate()
@@ -68,8 +68,8 @@ public sealed class CertificatePeriodTests
     {
         var dates = Dates with
         {
-            FormerSigned = SigningDates.Of(new(Day(-300), Day(65))),
-            Slots = [new("es-a1", Day(65), null) { Started = Day(-200), HasFormerGeneration = true }],
+            FormerSigning = SigningDates.Of(new(Day(-300), Day(65))),
+            Slots = [new("es-a1", Day(65), null) { StartedAt = Day(-200), HasFormerGeneration = true }],
         };
 
         var state = dates.StateWithDatesOf(new(Day(0), Day(365)), dates.FormerGeneration);

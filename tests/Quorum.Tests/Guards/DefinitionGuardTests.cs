@@ -64,15 +64,16 @@ public sealed class DefinitionGuardTests
     public void RefusedJob_UpdatesLoginsOnlyFromACompleteCheckout()
     {
         var outdatedCheckout = new HeldBackException("behind", "pull");
-        Invocation.Current = new("prod", [], []) { Variable = _ => null };
-        Assert.Empty(RefusedJob.UrgentCommandsAfter(outdatedCheckout));
+        Invocation.Current = new("prod", [], []) { GetVariable = _ => null };
+        Assert.Empty(BlockedDeployment.UrgentCommandsAfter(outdatedCheckout));
 
-        Invocation.Current.Variable = _ => "true";
+        Invocation.Current.GetVariable = _ => "true";
 
-        Assert.Equal(["Logins", "RenewDue"], RefusedJob.UrgentCommandsAfter(outdatedCheckout).Select(command => command.Name));
+        Assert.Equal(["Logins", "RenewDue"], BlockedDeployment.UrgentCommandsAfter(outdatedCheckout).Select(command => command.Name));
         Assert.Equal(
             "RenewDue",
-            Assert.Single(RefusedJob.UrgentCommandsAfter(new HeldBackException("sparse", "clone") { IsIncomplete = true })).Name);
+            Assert.Single(
+                BlockedDeployment.UrgentCommandsAfter(new HeldBackException("sparse", "clone") { IsCheckoutIncomplete = true })).Name);
     }
 
     private static Definition Role(string name) => new(new(Kind.Role, name), new JsonObject());

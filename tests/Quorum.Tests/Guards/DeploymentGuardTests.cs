@@ -35,8 +35,8 @@ public sealed class DeploymentGuardTests
         WriteProbe = true,
     };
 
-    private static readonly ForeignChanges Nothing = new(new("it is behind", "pull"), []);
-    private static readonly ForeignChanges TwoUsers = Nothing with { Removals = [new("disable", "ada"), new("disable", "bob")] };
+    private static readonly ForeignChanges NoRemovals = new(new("it is behind", "pull"), []);
+    private static readonly ForeignChanges TwoUsers = NoRemovals with { Removals = [new("disable", "ada"), new("disable", "bob")] };
 
     [Theory]
     [InlineData(null, null, true, true)]
@@ -47,7 +47,7 @@ public sealed class DeploymentGuardTests
     {
         var policy = new RemovalPolicy(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
 
-        Assert.Equal(isRefused, policy.Refusal([Nothing, TwoUsers with { IsOfStack = isStackChange }]) is not null);
+        Assert.Equal(isRefused, policy.Refusal([NoRemovals, TwoUsers with { AffectsStack = isStackChange }]) is not null);
     }
 
     [Fact]
@@ -55,11 +55,11 @@ public sealed class DeploymentGuardTests
     {
         var policy = new RemovalPolicy(Settings, Settings.ClusterName, Advice.Deploy);
         HashSet<string> first = ["disable ada"];
-        HashSet<string> both = ["disable ada", "disable bob"];
+        HashSet<string> bothRemovals = ["disable ada", "disable bob"];
 
-        Assert.Null(policy.RefusalBeforeApply([TwoUsers], both));
+        Assert.Null(policy.RefusalBeforeApply([TwoUsers], bothRemovals));
         Assert.NotNull(policy.RefusalBeforeApply([TwoUsers], first));
-        Assert.NotNull(policy.RefusalBeforeApply([TwoUsers, Nothing with { IsClusterUnreadable = true }], both));
+        Assert.NotNull(policy.RefusalBeforeApply([TwoUsers, NoRemovals with { IsClusterUnreadable = true }], bothRemovals));
     }
 
     [Theory]
@@ -77,12 +77,12 @@ public sealed class DeploymentGuardTests
     }
 
     [Theory]
-    [InlineData("Destroy", Overlaps.DeletingDataMarker, true)]
+    [InlineData("Destroy", WorkConditions.DeletingDataMarker, true)]
     [InlineData("Destroy", null, false)]
     [InlineData("Restart", null, false)]
     public void UnfinishedCommand_BlocksADeploymentOnlyIfItWasDeletingTheData(string command, string? goal, bool blocks)
     {
-        var work = new HistoryGuards.OtherWork(Holder: null, [new(command, "ada", default) { Goal = goal }]);
+        var work = new HistoryGuards.OtherWork(LockHolder: null, [new(command, "ada", default) { Goal = goal }]);
 
         Assert.Equal(blocks, HistoryGuards.Evaluate(work) is not null);
     }
@@ -95,16 +95,17 @@ public sealed class DeploymentGuardTests
     {
         var earlier = new WorkRecord("MoveIn", "ada", default) { Options = [new("--move-from", "old")], Goal = goal };
 
-        Assert.Equal(blocks, Overlaps.HasBegunToAllowWrites(Advice.To("MoveIn").With("--move-from", source), earlier));
+        Assert.Equal(blocks, WorkConditions.HasBegunToAllowWrites(Advice.To("MoveIn").With("--move-from", source), earlier));
     }
 
     [Fact]
     public void FullRestore_ReplacesOnlyAnUnfinishedFullRestore()
     {
-        var full = new WorkRecord("RestoreData", "ada", default);
+        var fullRestore = new WorkRecord("RestoreData", "ada", default);
 
-        Assert.True(Overlaps.CoversTheRestore(Advice.To("RestoreData"), full));
-        Assert.False(Overlaps.CoversTheRestore(Advice.To("RestoreData"), full with { Options = [new("--restore-indices", "books")] }));
+        Assert.True(WorkConditions.CoversTheRestore(Advice.To("RestoreData"), fullRestore));
+        Assert.False(
+            WorkConditions.CoversTheRestore(Advice.To("RestoreData"), fullRestore with { Options = [new("--restore-indices", "books")] }));
     }
 
     [Theory]
@@ -126,7 +127,7 @@ public sealed class DeploymentGuardTests
 
         Assert.NotNull(VersionGuards.Evaluate(critical));
         Assert.Equal("every index is compatible with 9.x", skipped.Require());
-        Assert.NotNull(VersionGuards.Evaluate(skipped with { Found = new([new("an index is old", "reindex")], [], Unread: null) }));
+        Assert.NotNull(VersionGuards.Evaluate(skipped with { Obstacles = new([new("an index is old", "reindex")], [], Unread: null) }));
     }
 
     [Theory]

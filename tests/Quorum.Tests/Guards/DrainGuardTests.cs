@@ -16,7 +16,7 @@ public sealed class DrainGuardTests
     [Fact]
     public void Exclusion_WithoutOtherFilters_IsWrittenOnceAndWithoutAStamp()
     {
-        var names = RemovalMarks.Signed("es-a1");
+        var names = RemovalMarks.WithOwnerMarker("es-a1");
 
         var write = Assert.Single(new Exclusions(None, None).WritesFor(names));
 
@@ -27,7 +27,7 @@ public sealed class DrainGuardTests
     [Fact]
     public void Exclusion_BesideAnotherFilter_IsRepeatedOnlyByForce()
     {
-        var names = RemovalMarks.Signed("es-a1");
+        var names = RemovalMarks.WithOwnerMarker("es-a1");
         var stored = ExclusionsAfter(ExclusionsAfter(new() { [ExcludedIpsSetting] = "10.0.0.1" }).WritesFor(names)[0]);
 
         Assert.Empty(stored.WritesFor(names));
@@ -42,7 +42,10 @@ public sealed class DrainGuardTests
         {
             ShutdownRecords = [own, new("n1", 1, "remove", RemovalMarks.Reason("es-a2")), new("n2", 2, "remove", "by hand")],
             StuckSettings =
-                [$"{Exclusions.NameSetting}={string.Join(',', RemovalMarks.Signed("es-a1").Concat(RemovalMarks.Signed("es-a2")))}"],
+            [
+                $"{Exclusions.NameSetting}="
+                    + $"{string.Join(',', RemovalMarks.WithOwnerMarker("es-a1").Concat(RemovalMarks.WithOwnerMarker("es-a2")))}"
+            ],
             ExclusionsNeedRepair = true,
         };
         var marks = new RemovalMarks(cluster, Goal);

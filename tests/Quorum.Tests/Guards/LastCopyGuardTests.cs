@@ -9,7 +9,7 @@ public sealed class LastCopyGuardTests
     private const int Stopping = 0, AlsoStopping = 1, Staying = 2, AlsoStaying = 4;
 
     private static readonly Goal Goal = Make.Goal(3, 2);
-    private static readonly Observation Seen = Make.Calm(Goal, ecs: ecs => ecs.With(Stopping, Stop).With(AlsoStopping, Stop));
+    private static readonly Observation TwoSlotsStopping = Make.Calm(Goal, ecs: ecs => ecs.With(Stopping, Stop).With(AlsoStopping, Stop));
 
     [Theory]
     [InlineData(Staying, Stopping, true, true)]
@@ -17,13 +17,13 @@ public sealed class LastCopyGuardTests
     [InlineData(Staying, null, true, false)]
     [InlineData(AlsoStopping, Stopping, true, false)]
     public void Move_IsCancelledOnlyIfItTakesAPrimaryIntoTheStop(int source, int? target, bool isPrimary, bool isCancelled) =>
-        Assert.Equal(isCancelled, IsCancelled(Seen, Moving(source, target) with { Primary = isPrimary }));
+        Assert.Equal(isCancelled, IsCancelled(TwoSlotsStopping, Moving(source, target) with { Primary = isPrimary }));
 
     [Fact]
     public void Move_ThatLeavesACopyOutsideTheStop_Continues()
     {
-        Assert.False(IsCancelled(Seen, Moving(Staying, Stopping), new(AlsoStaying, false, CopyState.Started, true)));
-        Assert.False(IsCancelled(Seen, Moving(Staying, AlsoStaying) with { InSync = false }));
+        Assert.False(IsCancelled(TwoSlotsStopping, Moving(Staying, Stopping), new(AlsoStaying, false, CopyState.Started, true)));
+        Assert.False(IsCancelled(TwoSlotsStopping, Moving(Staying, AlsoStaying) with { InSync = false }));
     }
 
     [Theory]
@@ -31,20 +31,20 @@ public sealed class LastCopyGuardTests
     [InlineData(1000, true)]
     public void Move_IsCancelledAgainAfterASecond(int milliseconds, bool isCancelled)
     {
-        var memory = Seen.Memory with { HasCancelled = true, LastActionAt = Make.Now.AddMilliseconds(-milliseconds) };
+        var memory = TwoSlotsStopping.Memory with { HasCancelled = true, LastActionAt = Make.Now.AddMilliseconds(-milliseconds) };
 
-        Assert.Equal(isCancelled, IsCancelled(Seen with { Memory = memory }, Moving(Staying, Stopping)));
+        Assert.Equal(isCancelled, IsCancelled(TwoSlotsStopping with { Memory = memory }, Moving(Staying, Stopping)));
     }
 
     [Fact]
     public void Moves_AreWatchedUntilTheNodesAreKnownToHaveLeft()
     {
-        Assert.True(AreWatched(Seen.Cluster));
-        Assert.True(AreWatched(ClusterSnapshot.Unreachable(Make.Now, "no response", 6)));
-        Assert.False(AreWatched(Seen.Cluster with { Joined = Goal.All - SlotSet.Of(Stopping, AlsoStopping) }));
+        Assert.True(NeedMonitoring(TwoSlotsStopping.Cluster));
+        Assert.True(NeedMonitoring(ClusterSnapshot.Unreachable(Make.Now, "no response", 6)));
+        Assert.False(NeedMonitoring(TwoSlotsStopping.Cluster with { Joined = Goal.All - SlotSet.Of(Stopping, AlsoStopping) }));
 
-        static bool AreWatched(ClusterSnapshot cluster) =>
-            MovesDuringAStop.NeedMonitoring(new(Seen with { Cluster = cluster }, Goal, Policy.Default));
+        static bool NeedMonitoring(ClusterSnapshot cluster) =>
+            MovesDuringAStop.NeedMonitoring(new(TwoSlotsStopping with { Cluster = cluster }, Goal, Policy.Default));
     }
 
     private static SlotService Stop(SlotService service) => service with { Desired = 0 };

@@ -24,17 +24,18 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
     [InlineData(0, "logs", "true", false, false)]
     [InlineData(0, "logs", "false", false, true)]
     [InlineData(0, "logs", "true", true, true)]
-    public async Task RestoredIndex_ThatItsStreamWouldSoonDelete_IsKept(int late, string policy, string prefers, bool detaches, bool isKept)
+    public async Task RestoredIndex_ThatItsStreamWouldSoonDelete_IsKept(
+        int offsetSeconds, string policy, string preferIlm, bool ignoresPolicies, bool isKept)
     {
         _indices["old"] = new()
         {
             ["index.creation_date"] = "0",
             [IlmSettings.PolicySetting] = policy,
-            ["index.lifecycle.prefer_ilm"] = prefers,
+            ["index.lifecycle.prefer_ilm"] = preferIlm,
         };
-        Now = DateTimeOffset.UnixEpoch.AddDays(1).AddSeconds(late) - LifecycleRule.ImminentDeletionWindow;
+        Now = DateTimeOffset.UnixEpoch.AddDays(1).AddSeconds(offsetSeconds) - LifecycleRule.ImminentDeletionWindow;
 
-        await new RestoredRetentions(Client, this, _ => { }) { IgnoresPolicies = detaches }.ResetAgesAsync(["old"], default);
+        await new RestoredRetentions(Client, this, _ => { }) { IgnoresPolicies = ignoresPolicies }.ResetAgesAsync(["old"], default);
 
         Assert.Equal(isKept, _writes.Contains("/old/_settings"));
     }

@@ -39,8 +39,9 @@ public sealed class RejectionGuardTests
     [InlineData("1", "older image", "0", false)]
     [InlineData("1", "2", "2", true)]
     [InlineData("0", "older image", "0", true)]
-    public void Rollback_WithoutAManifest_EndsOnlyWithACompleteRevert(string bad, string good, string? goodSettings, bool blocksUpdates) =>
-        Assert.Equal(blocksUpdates, BlocksUpdates("0", "0", new Rejection(new(bad), new(good) { Manifest = goodSettings })));
+    public void Rollback_WithoutAManifest_EndsOnlyWithACompleteRevert(
+        string rejected, string restored, string? goodSettings, bool blocksUpdates) =>
+        Assert.Equal(blocksUpdates, BlocksUpdates("0", "0", new Rejection(new(rejected), new(restored) { Manifest = goodSettings })));
 
     [Fact]
     public void Rollback_OfAnImageWithTheSameSettings_HoldsThatImage() =>
@@ -68,7 +69,7 @@ public sealed class RejectionGuardTests
 
         Assert.NotNull(verdict.Refusal(new(), Advice.Deploy));
         Assert.Null((verdict with { BlocksNodeUpdates = false }).Refusal(new(), Advice.Deploy));
-        Assert.Null((verdict with { New = [] }).Refusal(new(), Advice.Deploy));
+        Assert.Null((verdict with { OtherChanges = [] }).Refusal(new(), Advice.Deploy));
     }
 
     [Fact]
@@ -82,7 +83,7 @@ public sealed class RejectionGuardTests
         Assert.False(WouldBeRejected("1", new() { LastChange = change, Rejections = [new(Part("1"))] }));
 
         static bool WouldBeRejected(string content, Deployed deployed) =>
-            new NextDeployment(new(deployed, new()), Wanted: null!, Manifest.Empty, content, Rollback: null).WouldBeRejected;
+            new NextDeployment(new(deployed, new()), Wanted: null!, Manifest.Empty, content, Rollback: null).RollbackWouldReject;
     }
 
     private static DeployedPart Part(string? digits) => new(digits) { Manifest = digits };

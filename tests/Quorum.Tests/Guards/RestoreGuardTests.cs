@@ -20,31 +20,33 @@ public sealed class RestoreGuardTests
     [InlineData(3599, false)]
     [InlineData(3600, true)]
     public void Index_ThatIlmWouldDeleteWithinAnHour_LosesItsPolicy(int seconds, bool losesPolicy) =>
-        Assert.Equal(losesPolicy, (Held(ManagedMark, DeletePhase) with { Now = DateTimeOffset.UnixEpoch.AddSeconds(seconds) }).LosesPolicy);
+        Assert.Equal(
+            losesPolicy,
+            (CreateHeldIndex(ManagedMark, DeletePhase) with { Now = DateTimeOffset.UnixEpoch.AddSeconds(seconds) }).LosesPolicy);
 
     [Fact]
     public void Progress_IsResumedOnlyIfItIsUntouchedAndThePolicyStays()
     {
-        var held = Held(ManagedMark, DeletePhase);
+        var held = CreateHeldIndex(ManagedMark, DeletePhase);
 
         Assert.False(held.LosesProgress);
         Assert.False((held with { Progress = IlmProgress.None }).LosesProgress);
         Assert.True((held with { Now = held.Now.AddDays(1) }).LosesProgress);
-        Assert.True(Held(ManagedMark with { IsRecorded = true, Date = 0 }, DeletePhase).LosesProgress);
-        Assert.True(Held(ManagedMark with { Date = 1 }, DeletePhase).LosesProgress);
+        Assert.True(CreateHeldIndex(ManagedMark with { IsRecorded = true, Date = 0 }, DeletePhase).LosesProgress);
+        Assert.True(CreateHeldIndex(ManagedMark with { Date = 1 }, DeletePhase).LosesProgress);
     }
 
     [Fact]
     public void Policy_ThatRestarts_KeepsTheDateOfARolloverOnly()
     {
         var restarting = ManagedMark with { IsRecorded = true, Date = 0 };
-        var downsampled = Held(restarting, DeletePhase, "downsample-1h-logs");
-        var rolledOver = Held(restarting, RollsOver) with { IsInStream = true, Position = SeriesPosition.RolledOver };
+        var downsampled = CreateHeldIndex(restarting, DeletePhase, "downsample-1h-logs");
+        var rolledOver = CreateHeldIndex(restarting, RollsOver) with { IsInStream = true, Position = SeriesPosition.RolledOver };
 
         Assert.False(downsampled.LosesPolicy);
         Assert.Null(downsampled.ResumeSettings()[IlmSettings.OriginSetting]);
         Assert.Equal("0", $"{rolledOver.ResumeSettings()[IlmSettings.OriginSetting]}");
-        Assert.Equal(NextLifecycleAction.Stalls, Held(restarting, RollsOver).NextAction);
+        Assert.Equal(NextLifecycleAction.Stalls, CreateHeldIndex(restarting, RollsOver).NextAction);
     }
 
     [Theory]
@@ -53,9 +55,10 @@ public sealed class RestoreGuardTests
     [InlineData("shrink-wrap-films", "index.lifecycle.name", true)]
     [InlineData("shrink-wrap-films", "index.resize.source.name", true)]
     [InlineData("shrink-wrap-films", "index.downsample.status", true)]
-    public void LiveIndex_CountsAsRenamedOnlyWithASignOfIlm(string name, string setting, bool counts) =>
+    public void LiveIndex_CountsAsRenamedOnlyWithASignOfIlm(string name, string setting, bool countsAsRenamed) =>
         Assert.Equal(
-            counts, IndexNameVariants.MayBeOfIlm(new(name, new Dictionary<string, string> { ["index.uuid"] = "1", [setting] = "1" })));
+            countsAsRenamed,
+            IndexNameVariants.MayBeManagedByIlm(new(name, new Dictionary<string, string> { ["index.uuid"] = "1", [setting] = "1" })));
 
     [Theory]
     [InlineData("shrink-wrap-films", 2, null)]
@@ -97,7 +100,7 @@ public sealed class RestoreGuardTests
         Assert.Equal(endsSearch, SnapshotChoice.HasLoadedEnough([snapshot], [snapshot], Request with { Features = ["security"] }));
     }
 
-    private static HeldIndex Held(LifecycleMark mark, string phases, string name = "logs")
+    private static HeldIndex CreateHeldIndex(LifecycleMark mark, string phases, string name = "logs")
     {
         var settings = new Dictionary<string, string> { [LifecycleMark.Setting] = $"{mark}", ["index.creation_date"] = "0" };
         return new(new(name, settings), new("warm", "complete", Date: 0), DateTimeOffset.UnixEpoch) { Phases = JsonNode.Parse(phases) };

@@ -15,12 +15,13 @@ public sealed class SlotStopGuardTests
     [Fact]
     public void Snapshot_WithAnUnsavedPrimary_HoldsARollButNotARollback()
     {
-        var saving = Stable.Cluster with { SnapshotsInFlight = 1, Unsaved = new HashSet<(string, int)> { ("logs", 0) } };
+        var duringSnapshot = Stable.Cluster with { SnapshotsInFlight = 1, Unsaved = new HashSet<(string, int)> { ("logs", 0) } };
 
-        Assert.True(WorkRules.InterruptsSnapshot(saving, A1));
-        Assert.False(WorkRules.InterruptsSnapshot(saving with { SnapshotsInFlight = 0 }, A1));
-        Assert.NotNull(WorkRules.NoSnapshotRunning(View(saving), A1));
-        Assert.Null(WorkRules.NoSnapshotRunning(new(Stable with { Cluster = saving }, Goal, Policy.Default with { TakesBack = true }), A1));
+        Assert.True(WorkRules.InterruptsSnapshot(duringSnapshot, A1));
+        Assert.False(WorkRules.InterruptsSnapshot(duringSnapshot with { SnapshotsInFlight = 0 }, A1));
+        Assert.NotNull(WorkRules.NoSnapshotRunning(View(duringSnapshot), A1));
+        Assert.Null(
+            WorkRules.NoSnapshotRunning(new(Stable with { Cluster = duringSnapshot }, Goal, Policy.Default with { TakesBack = true }), A1));
     }
 
     [Fact]
@@ -65,18 +66,18 @@ public sealed class SlotStopGuardTests
         var shrinking = new RollView(stable with { Cluster = cluster with { Shrinking = ["logs"] } }, goal, Policy.Default);
 
         Assert.NotNull(ClusterRules.Green(idle, SlotSet.Of(1)));
-        Assert.NotNull(PlacementRules.Find(idle, goal.All));
+        Assert.NotNull(PlacementRules.FindConstrained(idle, goal.All));
         Assert.Null(ClusterRules.Green(shrinking, SlotSet.Of(1)));
-        Assert.Null(PlacementRules.Find(shrinking, goal.All));
+        Assert.Null(PlacementRules.FindConstrained(shrinking, goal.All));
     }
 
     [Fact]
     public void Index_WithoutRoom_IsFoundAfterAnIndexThatHasRoom()
     {
-        var roomy = Make.Shard("books", 0, 0, 1) with { Filter = AllocationFilter.Of(["index.routing.allocation.exclude._id=n0"]) };
+        var movable = Make.Shard("books", 0, 0, 1) with { Filter = AllocationFilter.Of(["index.routing.allocation.exclude._id=n0"]) };
         var pinned = Make.Shard("logs", 0, 0, 1) with { Filter = AllocationFilter.Of(["index.routing.allocation.require._id=n1"]) };
 
-        Assert.Equal("logs", PlacementRules.Find(View(Stable.Cluster with { Shards = [roomy, pinned] }), A1)?.Index);
+        Assert.Equal("logs", PlacementRules.FindConstrained(View(Stable.Cluster with { Shards = [movable, pinned] }), A1)?.Index);
     }
 
     [Fact]
@@ -95,7 +96,7 @@ public sealed class SlotStopGuardTests
         var goal = Make.Goal(3, 2);
         var observed = Make.Calm(goal, memory: memory => memory with { LastActionAt = Make.Now.AddMinutes(-1) });
         var policy = Policy.Default with { BalancerDrain = TimeSpan.FromSeconds(20) };
-        var saving = observed.Cluster with
+        var duringSnapshot = observed.Cluster with
         {
             SnapshotsInFlight = 1,
             Shards = [Make.Shard("logs", 0, 2, 0), Make.Shard("logs", 1, 4, 0)],
@@ -103,7 +104,7 @@ public sealed class SlotStopGuardTests
         };
 
         Assert.NotNull(EarlyDrain.TryBegin(new(observed, goal, policy)));
-        Assert.Null(EarlyDrain.TryBegin(new(observed with { Cluster = saving }, goal, policy)));
+        Assert.Null(EarlyDrain.TryBegin(new(observed with { Cluster = duringSnapshot }, goal, policy)));
     }
 
     private static RollView View(ClusterSnapshot cluster) => new(Stable with { Cluster = cluster }, Goal, Policy.Default);

@@ -19,12 +19,12 @@ public sealed class SnapshotSelectionGuardTests
 
     [Fact]
     public void Index_ThatIlmWasStillBuilding_IsNotRestoredBesideItsSource() =>
-        Assert.Equal("logs-1", Assert.Single(RestoreSelection.Indices(Saved("logs-1", "shrink-ab12-logs-1"), RestoreAll)).Name);
+        Assert.Equal("logs-1", Assert.Single(RestoreSelection.Indices(SnapshotOf("logs-1", "shrink-ab12-logs-1"), RestoreAll)).Name);
 
     [Fact]
     public void Snapshot_OfADrill_IsChosenOnlyOnRequest()
     {
-        var drill = Saved("logs") with { Snapshot = "quorum-drill-1" };
+        var drill = SnapshotOf("logs") with { Snapshot = "quorum-drill-1" };
 
         Assert.Throws<StageException>(() => RestoreSelection.Choose([drill], RestoreAll, Version));
         Assert.Same(drill, RestoreSelection.Choose([drill], RestoreAll with { Snapshot = "quorum-drill" }, Version));
@@ -33,8 +33,8 @@ public sealed class SnapshotSelectionGuardTests
     [Fact]
     public void Search_ForAWildcard_EndsWithAnyFullSnapshot()
     {
-        var full = Saved("logs", "books") with { Snapshot = "quorum-manual-1", IncludeGlobalState = true };
-        List<SnapshotContent> all = [Saved("logs"), full];
+        var full = SnapshotOf("logs", "books") with { Snapshot = "quorum-manual-1", IncludeGlobalState = true };
+        List<SnapshotContent> all = [SnapshotOf("logs"), full];
 
         Assert.True(SnapshotChoice.HasLoadedEnough(all, all, RestoreAll));
     }
@@ -44,15 +44,15 @@ public sealed class SnapshotSelectionGuardTests
     {
         var target = TargetWith(Index("shrink-ab12-logs-1"));
 
-        Assert.Empty(new RestorePlan(RestoreAll, Saved("logs-1"), target, resumes: true).Indices);
-        Assert.Throws<StageException>(() => new RestorePlan(RestoreAll, Saved("logs-1"), target));
-        Assert.Single(new RestorePlan(RestoreAll, Saved("logs-1"), TargetWith(Index("logs-1")), resumes: true).Indices);
+        Assert.Empty(new RestorePlan(RestoreAll, SnapshotOf("logs-1"), target, resumes: true).Indices);
+        Assert.Throws<StageException>(() => new RestorePlan(RestoreAll, SnapshotOf("logs-1"), target));
+        Assert.Single(new RestorePlan(RestoreAll, SnapshotOf("logs-1"), TargetWith(Index("logs-1")), resumes: true).Indices);
     }
 
     [Fact]
     public void Index_WhoseNameOnlyLooksShrunk_IsStillRestoredWhenARestoreResumes()
     {
-        var plan = new RestorePlan(RestoreAll, Saved("films", "shrink-wrap-films"), TargetWith(Index("films")), resumes: true);
+        var plan = new RestorePlan(RestoreAll, SnapshotOf("films", "shrink-wrap-films"), TargetWith(Index("films")), resumes: true);
 
         Assert.Equal("shrink-wrap-films", Assert.Single(plan.Pending).Name);
     }
@@ -61,7 +61,7 @@ public sealed class SnapshotSelectionGuardTests
     public void BackingIndex_IsLeftOutOnlyIfItsStreamWasRestoredWithoutIt()
     {
         const string second = ".ds-logs-2027.01.01-000002";
-        var plan = new RestorePlan(RestoreAll, Saved(BackingIndex, second) with { DataStreams = ["logs"] }, TargetWith());
+        var plan = new RestorePlan(RestoreAll, SnapshotOf(BackingIndex, second) with { DataStreams = ["logs"] }, TargetWith());
 
         Assert.Empty(plan.DropIndicesNotInStream(_ => false));
         Assert.Equal(second, Assert.Single(plan.DropIndicesNotInStream(name => name == BackingIndex)).Name);
@@ -73,17 +73,18 @@ public sealed class SnapshotSelectionGuardTests
     public void Repair_ByAWildcard_RestoresNothingElseIfNothingIsMissing(string saved)
     {
         var lost = new Dictionary<string, int[]> { ["logs-2"] = [0] };
-        var target = TargetWith(Index("shrink-ab12-logs-1"), Index("logs-2")) with { Lost = lost };
+        var target = TargetWith(Index("shrink-ab12-logs-1"), Index("logs-2")) with { LostShardsByIndex = lost };
 
         Assert.Null(
-            RequestedIndices.Split(RestoreAll with { Indices = ["logs-*"] }, target, new("uuid", []), [Saved(saved)]).RemainingRequest);
+            RequestedIndices.Split(RestoreAll with { Indices = ["logs-*"] }, target, new("uuid", []), [SnapshotOf(saved)])
+                .RemainingRequest);
     }
 
     [Fact]
     public void Move_FromASnapshotThatLacksAnIndex_NeedsItsNameOrTheOldCluster()
     {
-        var newest = Saved("logs") with { Snapshot = "newest", StartTimeInMillis = 1 };
-        SnapshotContent[] all = [Saved("logs", "books"), newest];
+        var newest = SnapshotOf("logs") with { Snapshot = "newest", StartTimeInMillis = 1 };
+        SnapshotContent[] all = [SnapshotOf("logs", "books"), newest];
 
         Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose(all, Move));
         Assert.Same(newest, MoveSnapshot.Choose(all, Move with { Snapshot = "newest" }));
@@ -97,12 +98,12 @@ public sealed class SnapshotSelectionGuardTests
     {
         const string shrunk = "shrink-ab12-logs-1";
         var target = TargetWith(Index("logs-1", MoveMark.Setting, $"{new MoveMark(source, 0, false)}"));
-        var plan = new MovePlan(Move, "old", Saved(shrunk), target, Array.Empty<ShardStatistics>().ToLookup(shard => shard.Index));
+        var plan = new MovePlan(Move, "old", SnapshotOf(shrunk), target, Array.Empty<ShardStatistics>().ToLookup(shard => shard.Index));
 
         Assert.Equal(isBlocked, new RoundObstacles(plan).Find().Exists(obstacle => obstacle.Index == shrunk));
     }
 
-    private static SnapshotContent Saved(params string[] indices) => new("team", "SUCCESS", indices, $"{Version}");
+    private static SnapshotContent SnapshotOf(params string[] indices) => new("team", "SUCCESS", indices, $"{Version}");
 
     private static IndexSettings Index(string name, string setting = "index.creation_date", string value = "0") =>
         new(name, new Dictionary<string, string> { [setting] = value });

@@ -8,9 +8,10 @@ namespace Quorum.Tests.Images;
 /// <summary>Tests image builds with a fake amd64 Docker engine and a fake docker command that imitates the output of buildx 0.13.</summary>
 public sealed class BuildKitTests : IDisposable
 {
-    private const string Containerd = """["driver-type","io.containerd.snapshotter.v1"]""", Classic = """["Backing Filesystem","extfs"]""";
+    private const string ContainerdStore = """["driver-type","io.containerd.snapshotter.v1"]""",
+        ClassicStore = """["Backing Filesystem","extfs"]""";
 
-    private const string Steps = """
+    private const string BuildOutput = """
         #2 CACHED
         #4 [1/2] FROM base
         #4 ...
@@ -45,10 +46,10 @@ public sealed class BuildKitTests : IDisposable
         arguments = string.Join(' ', call.Arguments);
         using var context = new TarReader(new GZipStream(new MemoryStream(call.ReadInput()), CompressionMode.Decompress));
         while (context.GetNextEntry() is { } entry) files.Add(entry.Name);
-        call.PrintError(Steps);
+        call.PrintError(BuildOutput);
     }
 
-    private async Task<IReadOnlyList<BuildStep>> BuildAsync(string store = Containerd, string architecture = "arm64")
+    private async Task<IReadOnlyList<BuildStep>> BuildAsync(string store = ContainerdStore, string architecture = "arm64")
     {
         using var context = TempFolder.Context();
         using var fake = new FakeEngine(request => request switch
@@ -80,8 +81,8 @@ public sealed class BuildKitTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Containerd, "amd64")]
-    [InlineData(Classic, "arm64")]
+    [InlineData(ContainerdStore, "amd64")]
+    [InlineData(ClassicStore, "arm64")]
     public async Task Build_OwnProcessorOrClassicStore_NeedsNoDockerCommand(string store, string architecture) =>
         Assert.Equal("FROM classic", Assert.Single(await BuildAsync(store, architecture)).Instruction);
 

@@ -50,11 +50,13 @@ public sealed class ConfigurationPropertyTests : IDisposable
         {
             var (file, settings, findings) = Read(sample.Item1.Replace("@", sample.Item2));
             if (IsRefused(findings.ThrowIfErrors)) return;
-            var (_, again, rereadFindings) = Read(SettingsFile.Write(file, settings));
+            var (_, rereadSettings, rereadFindings) = Read(SettingsFile.Write(file, settings));
 
             rereadFindings.ThrowIfErrors();
-            Assert.Equal(settings.Select(each => each.Values.Prepend(each.Name)), again.Select(each => each.Values.Prepend(each.Name)));
-            Assert.Distinct(again.Select(each => each.Line));
+            Assert.Equal(
+                settings.Select(each => each.Values.Prepend(each.Name)),
+                rereadSettings.Select(each => each.Values.Prepend(each.Name)));
+            Assert.Distinct(rereadSettings.Select(each => each.Line));
             settingsWritten += settings.Count;
         });
         Assert.InRange(settingsWritten, 1000, 5000);

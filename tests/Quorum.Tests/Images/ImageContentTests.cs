@@ -7,8 +7,8 @@ namespace Quorum.Tests.Images;
 /// </summary>
 public sealed class ImageContentTests : IDisposable
 {
-    private const string Config = "/usr/share/elasticsearch/config", Script = "/usr/local/bin/quorum-entrypoint.sh";
-    private const string Harmful = "discovery.type: single-node";
+    private const string Config = "/usr/share/elasticsearch/config", EntryPointPath = "/usr/local/bin/quorum-entrypoint.sh";
+    private const string ForbiddenSetting = "discovery.type: single-node";
 
     private readonly TeamFolder _folder = new();
 
@@ -23,12 +23,14 @@ public sealed class ImageContentTests : IDisposable
     [InlineData("root/usr/share/elasticsearch/config/elasticsearch.yml", "COPY root/ /")]
     [InlineData("prod.yml", "FROM ${BASE_IMAGE} AS ours\nCOPY prod.yml config/elasticsearch.yml\nFROM ours")]
     public void Settings_CopiedFromElsewhere_AreChecked(string file, string steps) =>
-        Assert.StartsWith($"{Prefix}{file} line 1: {Harmful} would", _folder.Write(file, Harmful).Steps(steps).Refusal());
+        Assert.StartsWith(
+            $"{Prefix}{file} line 1: {ForbiddenSetting} would",
+            _folder.Write(file, ForbiddenSetting).AppendSteps(steps).Refusal());
 
     [Fact]
     public void Settings_CopiedOverThoseInConfig_AreRewrittenAndBothAreNamed()
     {
-        _folder.Write("prod.yml", "node:\n  attr.a: b\n").Steps("COPY prod.yml config/elasticsearch.yml");
+        _folder.Write("prod.yml", "node:\n  attr.a: b\n").AppendSteps("COPY prod.yml config/elasticsearch.yml");
 
         Assert.Equal("node.attr.a: b\n", _folder.SentContent("prod.yml"));
         Assert.Contains($"{Yml}: the Dockerfile replaces this file with prod.yml", Assert.Single(_folder.Read().Warnings));
@@ -36,7 +38,7 @@ public sealed class ImageContentTests : IDisposable
 
     [Fact]
     public void Settings_CopiedToWhereNoNodeReadsThem_AreLeftAlone() =>
-        Assert.Empty(_folder.Write("elasticsearch.yml", Harmful).Steps("COPY elasticsearch.yml /opt/").Read().Warnings);
+        Assert.Empty(_folder.Write("elasticsearch.yml", ForbiddenSetting).AppendSteps("COPY elasticsearch.yml /opt/").Read().Warnings);
 
     [Theory]
     [InlineData("heap", "-Xms99g\n-Xmx99g", "COPY heap config/jvm.options.d/heap.options", "does not fit")]
@@ -44,13 +46,13 @@ public sealed class ImageContentTests : IDisposable
     [InlineData("a.md", "", "ENV A=\"b c\" discovery.type=single-node", "ENV discovery.type would keep a node from joining")]
     [InlineData("a.md", "", "ENV ES_SETTING_CLUSTER_INITIAL__MASTER__NODES a", "second cluster")]
     public void Harm_ByAnotherWay_IsRefused(string file, string text, string steps, string expectedText) =>
-        Assert.Contains(expectedText, _folder.Write(file, text).Steps(steps).Refusal());
+        Assert.Contains(expectedText, _folder.Write(file, text).AppendSteps(steps).Refusal());
 
     [Theory]
     [InlineData("RUN echo 'a: b' >> config/elasticsearch.yml")]
     [InlineData("COPY --from=ours:1 /a.yml config/elasticsearch.yml")]
     public void Settings_ThatAStepCreates_AreNamedAsNotChecked(string step) =>
-        Assert.Contains("cannot check this step's changes", Assert.Single(_folder.Steps(step).Read().Warnings));
+        Assert.Contains("cannot check this step's changes", Assert.Single(_folder.AppendSteps(step).Read().Warnings));
 
     [Theory]
     [InlineData("../../../shared/analysis")]
@@ -70,7 +72,10 @@ public sealed class ImageContentTests : IDisposable
     [Fact]
     public void Link_ThatACopySpecifies_IsFollowedWithinTheFolderOnly()
     {
-        _folder.Write("prod/elasticsearch.yml", Harmful).Link("now", "prod").Link("away", "../..").Steps("COPY now config\nCOPY away /a");
+        _folder.Write("prod/elasticsearch.yml", ForbiddenSetting)
+            .Link("now", "prod")
+            .Link("away", "../..")
+            .AppendSteps("COPY now config\nCOPY away /a");
 
         Assert.Contains("prod/elasticsearch.yml line 1", _folder.Refusal());
         Assert.Contains("away: the link to ../.. does not point to a file in the build context", _folder.Refusal());
@@ -88,7 +93,7 @@ public sealed class ImageContentTests : IDisposable
     [InlineData("ENTRYPOINT [\"/bin/tini\", \"--\", \"/usr/local/bin/docker-entrypoint.sh\"]", "does not run quorum-entrypoint.sh")]
     [InlineData("CMD [\"elasticsearch\"]", "a command other than eswrapper")]
     public void Start_PastOurEntryPoint_IsRefused(string step, string expectedText) =>
-        Assert.Contains(expectedText, _folder.Steps(step).Refusal());
+        Assert.Contains(expectedText, _folder.AppendSteps(step).Refusal());
 
     [Fact]
     public void Start_ByAnOwnScriptAlone_IsRefused() => Assert.Contains(
@@ -96,14 +101,14 @@ public sealed class ImageContentTests : IDisposable
         _folder.Write("run", "#!/bin/sh\nelasticsearch").Write("Dockerfile", "FROM a:1\nCOPY run /\nENTRYPOINT [\"/run\"]").Refusal());
 
     [Theory]
-    [InlineData($"ENTRYPOINT [\"/bin/tini\", \"--\", \"{Script}\"]", 0)]
-    [InlineData($"ENTRYPOINT {Script}\nCMD ignored", 0)]
+    [InlineData($"ENTRYPOINT [\"/bin/tini\", \"--\", \"{EntryPointPath}\"]", 0)]
+    [InlineData($"ENTRYPOINT {EntryPointPath}\nCMD ignored", 0)]
     [InlineData("COPY quorum-entrypoint.sh /start\nENTRYPOINT [\"/start\"]", 0)]
     [InlineData("ENTRYPOINT [\"/wrapper\"]", 0)]
     [InlineData("ENTRYPOINT [\"/of-the-base-image\"]", 1)]
     public void Start_ThatMayReachOurEntryPoint_IsAWarningAtMost(string steps, int warnings)
     {
-        _folder.Write("wrapper", $"#!/bin/sh\nexec {Script} \"$@\"").Steps($"COPY wrapper /\n{steps}");
+        _folder.Write("wrapper", $"#!/bin/sh\nexec {EntryPointPath} \"$@\"").AppendSteps($"COPY wrapper /\n{steps}");
 
         Assert.Equal(warnings, _folder.Read().Warnings.Count);
     }
@@ -132,7 +137,7 @@ public sealed class ImageContentTests : IDisposable
     [InlineData("Dockerfile", "ENV ELASTIC_PASSWORD=hunter2")]
     public void Secret_ThatWorksThere_IsAWarningAndNotQuoted(string file, string text)
     {
-        var warning = Assert.Single((file == "Dockerfile" ? _folder.Steps(text) : _folder.Write(file, text)).Read().Warnings);
+        var warning = Assert.Single((file == "Dockerfile" ? _folder.AppendSteps(text) : _folder.Write(file, text)).Read().Warnings);
 
         Assert.Contains("in clear", warning);
         Assert.DoesNotContain("hunter2", warning);

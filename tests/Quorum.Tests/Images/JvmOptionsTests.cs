@@ -48,7 +48,7 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("ENV A=b _JAVA_OPTIONS=-XX:MaxHeapSize=16g", "-XX:MaxHeapSize=16g does not fit")]
     [InlineData("ENV ES_JAVA_OPTS=-Xmx3g", "-Xmx3g differs from -Xms2g")]
     public void Heap_InAVariable_CountsAfterTheFiles(string steps, string expectedText) =>
-        Assert.Contains(expectedText, _folder.Write(Heap, "-Xms2g\n-Xmx2g").Steps(steps).Refusal());
+        Assert.Contains(expectedText, _folder.Write(Heap, "-Xms2g\n-Xmx2g").AppendSteps(steps).Refusal());
 
     [Theory]
     [InlineData("ENV ES_JAVA_OPTS=\"-Xms2g -Xmx2g --add-opens java.base/java.io=ALL-UNNAMED\"", 0)]
@@ -56,7 +56,7 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("ARG ES_JAVA_OPTS=-Xmx16g", 0)]
     [InlineData("ENV JAVA_OPTS=-Xmx16g", 1)]
     public void Variable_ThatSetsNoWrongHeap_IsAccepted(string steps, int warnings) =>
-        Assert.Equal(warnings, _folder.Steps(steps).Read().Warnings.Count);
+        Assert.Equal(warnings, _folder.AppendSteps(steps).Read().Warnings.Count);
 
     [Fact]
     public void Heap_TooLargeForTheMastersOnly_IsRefused()

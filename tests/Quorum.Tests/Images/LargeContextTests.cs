@@ -83,10 +83,12 @@ public sealed class LargeContextTests
         Samples(),
         bytes =>
         {
-            var zero = Array.IndexOf(bytes, (byte)0);
+            var nulOffset = Array.IndexOf(bytes, (byte)0);
             var status = Utf8.ToUtf16(bytes, new char[bytes.Length], out var read, out _, replaceInvalidSequences: false);
-            var whole = new Utf8Check(zero < 0 ? null : LineOf(zero), status == OperationStatus.Done ? null : (LineOf(read), bytes[read]));
-            Assert.Equal(whole, Utf8Check.Of(new MemoryStream(bytes)));
+            var expectedCheck = new Utf8Check(
+                nulOffset < 0 ? null : LineOf(nulOffset),
+                status == OperationStatus.Done ? null : (LineOf(read), bytes[read]));
+            Assert.Equal(expectedCheck, Utf8Check.Of(new MemoryStream(bytes)));
 
             int LineOf(int offset) => bytes.AsSpan(0, offset).Count((byte)'\n') + 1;
         });

@@ -9,7 +9,7 @@ public sealed class LoginSettingsTests : IDisposable
 {
     private const string RealmsSetting = "xpack.security.authc.realms";
 
-    private static readonly (string Name, string Value, string Who)[] LockoutSettings =
+    private static readonly (string Name, string Value, string AffectedUsers)[] LockoutSettings =
     [
         ($"{RealmsSetting}.native.ours.enabled", "false", "Quorum's users"),
         ($"{RealmsSetting}.native.my_own.authentication.enabled", "false", "Quorum's users"),
@@ -37,7 +37,7 @@ public sealed class LoginSettingsTests : IDisposable
         {
             foreach (var (yml, steps) in Spellings(name, value))
             {
-                using var folder = new TeamFolder().Write(TeamFolder.Yml, yml).Steps(steps);
+                using var folder = new TeamFolder().Write(TeamFolder.Yml, yml).AppendSteps(steps);
 
                 var refusal = Record.Exception(folder.Read)?.Message ?? $"accepted: {yml} {steps}";
                 Assert.Matches($@"line \d+: {name} is {value}, which would lock out .*{affectedUsers}", refusal);
@@ -64,7 +64,7 @@ public sealed class LoginSettingsTests : IDisposable
     [Fact]
     public void Realms_NamedInAVariableBefore8_CountWithThoseOfTheFile()
     {
-        OnVersion7().Steps($"ENV {RealmsSetting}.native.all.order=1");
+        OnVersion7().AppendSteps($"ENV {RealmsSetting}.native.all.order=1");
         Assert.Contains($"add {RealmsSetting}.file.", _folder.Refusal());
 
         Assert.Empty(_folder.Write(TeamFolder.Yml, $"{RealmsSetting}.file.ours.order: 0").Read().Warnings);
@@ -76,7 +76,7 @@ public sealed class LoginSettingsTests : IDisposable
     [InlineData("xpack.security.authc.reserved_realm.enabled: ${ELASTIC:false}", "ENV ELASTIC=true")]
     [InlineData("", "ENV xpack.security.enabled=true")]
     public void Setting_ThatLocksNobodyOut_IsAccepted(string yml, string steps) =>
-        Assert.Empty(OnVersion7().Write(TeamFolder.Yml, yml).Steps(steps).Read().Warnings);
+        Assert.Empty(OnVersion7().Write(TeamFolder.Yml, yml).AppendSteps(steps).Read().Warnings);
 
     [Theory]
     [InlineData($"{RealmsSetting}.native1.type: native", "", "the realm syntax of Elasticsearch 6")]
@@ -84,7 +84,7 @@ public sealed class LoginSettingsTests : IDisposable
     [InlineData("", "ENV xpack.security.enabled=false", "would lock Quorum out")]
     [InlineData("", "ENV ES_SETTING_XPACK_SECURITY_HTTP_SSL_ENABLED=false", "would lock Quorum out")]
     public void OtherLock_InTheFileOrAVariable_IsRefused(string yml, string steps, string expectedText) =>
-        Assert.Contains(expectedText, _folder.Write(TeamFolder.Yml, yml).Steps(steps).Refusal());
+        Assert.Contains(expectedText, _folder.Write(TeamFolder.Yml, yml).AppendSteps(steps).Refusal());
 
     [Theory]
     [InlineData("xpack.security.authc.api_key.enabled: false", "API key")]

@@ -33,7 +33,7 @@ internal sealed class TeamFolder : IDisposable
     }
 
     /// <summary>Appends steps to the Dockerfile.</summary>
-    public TeamFolder Steps(string steps) => Write("Dockerfile", File.ReadAllText(this["Dockerfile"]) + steps + "\n");
+    public TeamFolder AppendSteps(string steps) => Write("Dockerfile", File.ReadAllText(this["Dockerfile"]) + steps + "\n");
 
     /// <summary>Copies a test case from <c>tests/cases/plan-cases</c> into the temporary repository.</summary>
     public TeamFolder CopyCase(string name)
@@ -43,7 +43,7 @@ internal sealed class TeamFolder : IDisposable
         {
             var path = Path.GetRelativePath(folder, file);
             var text = File.ReadAllText(file);
-            if (path == "add-to-Dockerfile") Steps(text);
+            if (path == "add-to-Dockerfile") AppendSteps(text);
             else if (path == "add-to-elasticsearch.yml") File.AppendAllText(this[Yml], text);
             else _root.Write(path, text);
         }

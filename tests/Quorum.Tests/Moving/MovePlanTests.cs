@@ -16,9 +16,9 @@ public sealed class MovePlanTests
     private static readonly MoveRequest All = MoveRequest.Read("backups/prod/", null, null, null, null, isLast: false);
     private static readonly ShardStatistics Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
     private static readonly MoveRequest LastRound = All with { IsLast = true };
-    private static readonly MoveMark Earlier = new(Source, SnapshotStartMillis: 1, HasAliases: false, Writes: 10, GiB);
-    private static readonly MoveMark CurrentMark = Earlier with { SnapshotStartMillis = 2 };
-    private static readonly OldState Emptied = new(new Dictionary<string, IndexDescription>(), Primaries());
+    private static readonly MoveMark EarlierMark = new(Source, SnapshotStartMillis: 1, HasAliases: false, WriteCount: 10, GiB);
+    private static readonly MoveMark CurrentMark = EarlierMark with { SnapshotStartMillis = 2 };
+    private static readonly OldState EmptyOldCluster = new(new Dictionary<string, IndexDescription>(), Primaries());
 
     [Theory]
     [InlineData("index.version.created", "6082399", "created by Elasticsearch 6,.*reindex")]
@@ -28,9 +28,9 @@ public sealed class MovePlanTests
     [InlineData("index.version.created", "7172999", "^$")]
     public void Index_WithThisSettingOnTheOldCluster_GetsItsReasonAndRemedy(string setting, string value, string expected)
     {
-        var plan = Plan("shop", "books") with { Old = Old(new() { [setting] = value }, Shard, "books") };
+        var plan = Plan("shop", "books") with { OldCluster = OldCluster(new() { [setting] = value }, Shard, "books") };
 
-        Assert.Matches(expected, Reported(plan));
+        Assert.Matches(expected, ObstacleText(plan));
         Assert.DoesNotContain(ObstaclesOf(plan), obstacle => obstacle.Index == "books");
     }
 
@@ -43,7 +43,7 @@ public sealed class MovePlanTests
         long?[] lastWrites = [null, 8, 9, 10];
         var states = from source in sources from block in blocks from last in lastWrites select (source, block, last);
 
-        var overwritten = states.Where(state => Reported(Moved(Plan("shop"), state.source, state.block, state.last)) == "");
+        var overwritten = states.Where(state => ObstacleText(AfterEarlierRound(Plan("shop"), state.source, state.block, state.last)) == "");
 
         Assert.Equal((Source, "true", 9L), Assert.Single(overwritten));
     }
@@ -53,8 +53,8 @@ public sealed class MovePlanTests
     {
         var plan = Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeGiB: 0) };
 
-        Assert.Matches("the restore needs 2 GiB.*larger volumes", Reported(plan));
-        Assert.Empty(Reported(Moved(plan)));
+        Assert.Matches("the restore needs 2 GiB.*larger volumes", ObstacleText(plan));
+        Assert.Empty(ObstacleText(AfterEarlierRound(plan)));
     }
 
     [Fact]
@@ -62,12 +62,14 @@ public sealed class MovePlanTests
     {
         var part = Plan("books");
         var older = Plan("books", "shop").Snapshot with { Snapshot = "older", StartTimeInMillis = 1 };
-        var old = Old([], Shard, "books");
+        var old = OldCluster([], Shard, "books");
 
         Assert.Matches("lacks shop", Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose([older, part.Snapshot], All)).Message);
-        Assert.Matches("^shop: an earlier round", Reported(Moved(part)));
-        Assert.Matches("^shop: it exists on the old cluster", Reported(part with { Old = old, Request = All with { IsLast = true } }));
-        Assert.Matches("^shop: .*lacks some", Reported(part with { Snapshot = part.Snapshot with { Failures = [new("shop")] } }));
+        Assert.Matches("^shop: an earlier round", ObstacleText(AfterEarlierRound(part)));
+        Assert.Matches(
+            "^shop: it exists on the old cluster",
+            ObstacleText(part with { OldCluster = old, Request = All with { IsLast = true } }));
+        Assert.Matches("^shop: .*lacks some", ObstacleText(part with { Snapshot = part.Snapshot with { Failures = [new("shop")] } }));
     }
 
     [Fact]
@@ -76,7 +78,7 @@ public sealed class MovePlanTests
 
     [Fact]
     public void DataStream_IsRefused_WithTheCommandThatBringsIt() =>
-        Assert.Matches("^logs: .*RestoreData .*--restore-indices logs", Reported(Plan(".ds-logs-2026.01.01-000001")));
+        Assert.Matches("^logs: .*RestoreData .*--restore-indices logs", ObstacleText(Plan(".ds-logs-2026.01.01-000001")));
 
     [Theory]
     [InlineData("2.11.0", 136_327_827, "from-opensearch")]
@@ -92,15 +94,15 @@ public sealed class MovePlanTests
     [Fact]
     public void Proof_OfAnIndex_FindsEachDifference()
     {
-        var plan = Moved(Plan("shop"));
+        var plan = AfterEarlierRound(Plan("shop"));
         ShardOrigin[] origins = [new("shop", 0, "snapshot", "last", GiB, 0)];
         ShardStatistics[] others = [Shard with { LastWrite = 10 }, Shard with { LastWrite = null }, Shard with { Documents = 4 }];
 
-        Assert.Null(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB)) ?? Check(Old([], Shard)));
+        Assert.Null(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB)) ?? Check(OldCluster([], Shard)));
         Assert.NotNull(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB + 1)));
         Assert.NotNull(MoveVerification.CompareWithSnapshot("shop", origins, "another", new(1, GiB)));
-        Assert.NotNull(Check(Old(new() { ["index.creation_date"] = "7" }, Shard)));
-        Assert.All(others, other => Assert.NotNull(Check(Old([], other))));
+        Assert.NotNull(Check(OldCluster(new() { ["index.creation_date"] = "7" }, Shard)));
+        Assert.All(others, other => Assert.NotNull(Check(OldCluster([], other))));
 
         Obstacle? Check(OldState old) => MoveVerification.CompareWithOld(plan.Target.Indices["shop"], plan.Primaries, old);
     }
@@ -109,8 +111,13 @@ public sealed class MovePlanTests
     [Fact]
     public void Copy_WithTheOldClustersLastWrite_IsKeptOnlyWhileTheSnapshotHasItsSize()
     {
-        var old = Old([], Shard);
-        var plan = Moved(Plan("shop")) with { Old = old, LocalIndices = old.Indices, Request = All with { IsLast = true } };
+        var old = OldCluster([], Shard);
+        var plan = AfterEarlierRound(Plan("shop")) with
+        {
+            OldCluster = old,
+            LocalIndices = old.Indices,
+            Request = All with { IsLast = true }
+        };
         var larger = plan.Snapshot with { IndexDetails = new() { ["shop"] = new(1, GiB + 1) } };
 
         Assert.Empty(plan.Pending);
@@ -123,13 +130,13 @@ public sealed class MovePlanTests
         var random = new Random(70);
         string[] parts = ["", Source, "plain", "aliases", "7", "-1", " 1", "1e3", "999999999999999999", "99999999999999999999"];
         var texts = Enumerable.Range(0, 5000).Select(_ => string.Join('_', random.GetItems(parts, random.Next(7))));
-        var marks = texts.Select(text => MoveMark.Of(Marked(text))).OfType<MoveMark>().ToList();
+        var marks = texts.Select(text => MoveMark.Of(IndexWithMark(text))).OfType<MoveMark>().ToList();
 
         Assert.NotEmpty(marks);
-        Assert.All(marks, mark => Assert.Equal(mark, MoveMark.Of(Marked($"{mark}"))));
-        Assert.All(marks, mark => Assert.NotNull(UnfinishedMove.FindIn([Marked($"{mark}")])));
+        Assert.All(marks, mark => Assert.Equal(mark, MoveMark.Of(IndexWithMark($"{mark}"))));
+        Assert.All(marks, mark => Assert.NotNull(UnfinishedMove.FindIn([IndexWithMark($"{mark}")])));
 
-        static IndexSettings Marked(string text) => new("shop", new Dictionary<string, string> { [MoveMark.Setting] = text });
+        static IndexSettings IndexWithMark(string text) => new("shop", new Dictionary<string, string> { [MoveMark.Setting] = text });
     }
 
     [Theory]
@@ -158,59 +165,70 @@ public sealed class MovePlanTests
     [Fact]
     public void Copy_ThatIsNotAsTheMoveLeftIt_GetsTheRemedyThatFits()
     {
-        var unblocked = Moved(Plan("shop"), block: "false");
-        var unresponsive = Moved(Plan("shop"), lastWrite: null);
+        var unblocked = AfterEarlierRound(Plan("shop"), block: "false");
+        var unresponsive = AfterEarlierRound(Plan("shop"), lastWrite: null);
         var alias = Plan("shop") with { Target = Plan().Target with { Names = new HashSet<string> { "shop" } } };
 
-        Assert.Matches("^shop: an alias or a data stream has that name", Reported(alias));
-        Assert.Matches("block was removed on this cluster, so [^;]*; add the write block again", Reported(unblocked));
+        Assert.Matches("^shop: an alias or a data stream has that name", ObstacleText(alias));
+        Assert.Matches("block was removed on this cluster, so [^;]*; add the write block again", ObstacleText(unblocked));
         Assert.Matches(
             "block was removed on this cluster, so [^;]*; .*this cluster has under that name, delete it",
-            Reported(With(unblocked, Earlier with { Writes = null })));
-        Assert.Matches("one of its shards does not respond", Reported(unresponsive));
-        Assert.Matches("from a newer snapshot", Reported(With(Moved(Plan("shop")), Earlier with { SnapshotStartMillis = 3 })));
+            ObstacleText(With(unblocked, EarlierMark with { WriteCount = null })));
+        Assert.Matches("one of its shards does not respond", ObstacleText(unresponsive));
+        Assert.Matches(
+            "from a newer snapshot",
+            ObstacleText(With(AfterEarlierRound(Plan("shop")), EarlierMark with { SnapshotStartMillis = 3 })));
     }
 
     [Fact]
     public void Copy_ThatAnInterruptedRoundLeftClosedOrUncounted_StopsNoRound()
     {
-        var unresponsive = Moved(Plan("shop"), lastWrite: null);
+        var unresponsive = AfterEarlierRound(Plan("shop"), lastWrite: null);
         var closed = With(With(unresponsive, CurrentMark), ClosedSetting, "true");
 
-        Assert.Empty(Reported(closed with { Old = Old([], Shard), Request = LastRound }));
-        Assert.Empty(Reported(With(unresponsive, Earlier with { Writes = null })));
-        Assert.Empty(Reported(With(Moved(Plan("shop")), Earlier with { Writes = null })));
+        Assert.Empty(ObstacleText(closed with { OldCluster = OldCluster([], Shard), Request = LastRound }));
+        Assert.Empty(ObstacleText(With(unresponsive, EarlierMark with { WriteCount = null })));
+        Assert.Empty(ObstacleText(With(AfterEarlierRound(Plan("shop")), EarlierMark with { WriteCount = null })));
     }
 
     [Fact]
     public void DiskSpace_ForACopyThatGrows_CountsItsReplicas()
     {
-        var plan = With(Moved(Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeGiB: 0) }), "index.number_of_replicas", "2");
+        var plan = With(
+            AfterEarlierRound(Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeGiB: 0) }), "index.number_of_replicas", "2");
 
-        Assert.Matches("the restore needs 6 GiB", Reported(WithSavedSize(plan, new(1, 3 * GiB))));
+        Assert.Matches("the restore needs 6 GiB", ObstacleText(WithSavedSize(plan, new(1, 3 * GiB))));
     }
 
     [Fact]
     public void Index_HereWhoseOriginalIsGone_IsDeletedOnlyAsAChosenCopyThatASnapshotCanBringBack()
     {
-        var deletedAtSource = Moved(Plan("books")) with { Old = Emptied, SavedIndices = new HashSet<string> { "shop" } };
-        var unsaved = deletedAtSource with { SavedIndices = new HashSet<string>() };
+        var deletedAtSource = AfterEarlierRound(Plan("books")) with
+        {
+            OldCluster = EmptyOldCluster,
+            IndicesInAnySnapshot = new HashSet<string> { "shop" }
+        };
+        var unsaved = deletedAtSource with { IndicesInAnySnapshot = new HashSet<string>() };
 
         Assert.Equal(["shop"], deletedAtSource.DeletedAtSource);
-        Assert.Empty(Reported(deletedAtSource));
+        Assert.Empty(ObstacleText(deletedAtSource));
         Assert.Empty(unsaved.DeletedAtSource);
-        Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", Reported(unsaved));
-        Assert.Empty((deletedAtSource with { Old = Old([], Shard) }).DeletedAtSource);
+        Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", ObstacleText(unsaved));
+        Assert.Empty((deletedAtSource with { OldCluster = OldCluster([], Shard) }).DeletedAtSource);
         Assert.Empty((deletedAtSource with { Request = All with { Except = ["shop"] } }).DeletedAtSource);
-        Assert.Empty(Moved(deletedAtSource, source: null).DeletedAtSource);
-        Assert.Empty(Moved(deletedAtSource, source: "other").DeletedAtSource);
+        Assert.Empty(AfterEarlierRound(deletedAtSource, source: null).DeletedAtSource);
+        Assert.Empty(AfterEarlierRound(deletedAtSource, source: "other").DeletedAtSource);
     }
 
     /// <summary>The address given for the old cluster could point to a different cluster, which never had the index.</summary>
     [Fact]
     public void Copy_ThatTheSnapshotHoldsAndTheOldClusterLacks_IsDeletedOnlyByTheLastRound()
     {
-        var plan = Moved(Plan("shop")) with { Old = Emptied, SavedIndices = new HashSet<string> { "shop" } };
+        var plan = AfterEarlierRound(Plan("shop")) with
+        {
+            OldCluster = EmptyOldCluster,
+            IndicesInAnySnapshot = new HashSet<string> { "shop" }
+        };
 
         Assert.Empty(plan.DeletedAtSource);
         Assert.Equal(["shop"], (plan with { Request = LastRound }).DeletedAtSource);
@@ -219,12 +237,13 @@ public sealed class MovePlanTests
     [Fact]
     public void Original_ThatIsClosedOrNotChosen_StaysBehind()
     {
-        var closed = Plan("shop", "books") with { Old = Old(new() { [ClosedSetting] = "true" }, Shard, "books") };
+        var closed = Plan("shop", "books") with { OldCluster = OldCluster(new() { [ClosedSetting] = "true" }, Shard, "books") };
 
         Assert.Equal(["books"], closed.Indices);
-        Assert.Empty(Reported(closed));
-        Assert.Matches("^shop: it has been closed on the old cluster", Reported(Moved(closed)));
-        Assert.Empty(Reported(Plan("books") with { Old = Old([], Shard, "books"), Request = LastRound with { Except = ["shop"] } }));
+        Assert.Empty(ObstacleText(closed));
+        Assert.Matches("^shop: it has been closed on the old cluster", ObstacleText(AfterEarlierRound(closed)));
+        Assert.Empty(ObstacleText(
+            Plan("books") with { OldCluster = OldCluster([], Shard, "books"), Request = LastRound with { Except = ["shop"] } }));
     }
 
     [Theory]
@@ -233,9 +252,11 @@ public sealed class MovePlanTests
     [InlineData("partial-.ds-logs-2026.01.01-000001", "^$")]
     public void Original_ThatTheLoginMayNotSee_StopsTheLastRoundIfItIsToMove(string index, string expected)
     {
-        var old = Old([], Shard) with { Primaries = Primaries(Shard, Shard with { Index = index }) };
+        var old = OldCluster([], Shard) with { Primaries = Primaries(Shard, Shard with { Index = index }) };
 
-        Assert.Matches(expected, Reported(Moved(Plan("shop")) with { Old = old, Request = LastRound with { Except = ["left-out"] } }));
+        Assert.Matches(
+            expected,
+            ObstacleText(AfterEarlierRound(Plan("shop")) with { OldCluster = old, Request = LastRound with { Except = ["left-out"] } }));
     }
 
     [Theory]
@@ -244,9 +265,9 @@ public sealed class MovePlanTests
     [InlineData("1", false, "^shop: .*missing from this snapshot")]
     public void Original_ThatTheSnapshotLacks_CanWaitOnlyIfItIsYoungerAndARoundFollows(string created, bool isLast, string expected)
     {
-        var old = Old(new() { [OldState.CreationDateSetting] = created }, Shard, "books");
+        var old = OldCluster(new() { [OldState.CreationDateSetting] = created }, Shard, "books");
 
-        Assert.Matches(expected, Reported(Plan("books") with { Old = old, Request = All with { IsLast = isLast } }));
+        Assert.Matches(expected, ObstacleText(Plan("books") with { OldCluster = old, Request = All with { IsLast = isLast } }));
     }
 
     [Theory]
@@ -254,41 +275,51 @@ public sealed class MovePlanTests
     [InlineData("2000", "missing from this snapshot", "missing from this snapshot")]
     public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string expectedWithCopy)
     {
-        var plan = Plan("shop") with { Old = Old(new() { [OldState.CreationDateSetting] = created }, Shard), Request = LastRound };
+        var plan = Plan("shop") with
+        {
+            OldCluster = OldCluster(new() { [OldState.CreationDateSetting] = created }, Shard),
+            Request = LastRound
+        };
 
-        Assert.Matches(atFirst, Reported(plan));
-        Assert.Matches(expectedWithCopy, Reported(With(Moved(plan), CurrentMark)));
+        Assert.Matches(atFirst, ObstacleText(plan));
+        Assert.Matches(expectedWithCopy, ObstacleText(With(AfterEarlierRound(plan), CurrentMark)));
     }
 
     [Fact]
     public void Copy_FromThisSnapshot_MayLagUntilTheLastRoundButNeverBeOfAnotherIndex()
     {
-        var lagging = With(Moved(Plan("shop")), CurrentMark) with { Old = Old([], Shard with { LastWrite = 10 }) };
+        var lagging = With(AfterEarlierRound(Plan("shop")), CurrentMark) with
+        {
+            OldCluster = OldCluster([], Shard with { LastWrite = 10 })
+        };
 
-        Assert.Empty(Reported(lagging));
-        Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", Reported(lagging with { Request = LastRound }));
+        Assert.Empty(ObstacleText(lagging));
+        Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", ObstacleText(lagging with { Request = LastRound }));
         Assert.Matches(
-            "a different index of that name", Reported(lagging with { Old = Old(new() { [OldState.CreationDateSetting] = "1" }, Shard) }));
+            "a different index of that name",
+            ObstacleText(lagging with { OldCluster = OldCluster(new() { [OldState.CreationDateSetting] = "1" }, Shard) }));
     }
 
     [Fact]
     public void Copy_FromThisSnapshot_IsRestoredAgainOnlyByALastRoundThatCannotCompareIt()
     {
-        var old = Old([], Shard);
-        var alreadyCopied = With(Moved(Plan("shop")), CurrentMark with { Bytes = null });
+        var old = OldCluster([], Shard);
+        var alreadyCopied = With(AfterEarlierRound(Plan("shop")), CurrentMark with { Bytes = null });
 
         Assert.Empty(alreadyCopied.Pending);
         Assert.Equal(["shop"], (alreadyCopied with { Request = LastRound }).Pending);
-        Assert.Empty((alreadyCopied with { Request = LastRound, Old = old, LocalIndices = old.Indices }).Pending);
+        Assert.Empty((alreadyCopied with { Request = LastRound, OldCluster = old, LocalIndices = old.Indices }).Pending);
     }
 
     [Fact]
     public void Copy_OfTheSnapshotsSize_IsRestoredWhenItsOriginalHasALaterWriteOrHasRolledOver()
     {
-        var plan = Moved(Plan("shop")) with { LocalIndices = Old([], Shard).Indices };
+        var plan = AfterEarlierRound(Plan("shop")) with { LocalIndices = OldCluster([], Shard).Indices };
 
-        Assert.Equal(["shop"], (plan with { Old = Old([], Shard with { LastWrite = 10 }) }).Pending);
-        Assert.Equal(["shop"], (plan with { Old = Old(new() { ["index.lifecycle.indexing_complete"] = "true" }, Shard) }).Pending);
+        Assert.Equal(["shop"], (plan with { OldCluster = OldCluster([], Shard with { LastWrite = 10 }) }).Pending);
+        Assert.Equal(
+            ["shop"],
+            (plan with { OldCluster = OldCluster(new() { ["index.lifecycle.indexing_complete"] = "true" }, Shard) }).Pending);
     }
 
     [Theory]
@@ -296,7 +327,7 @@ public sealed class MovePlanTests
     [InlineData(1, false)]
     [InlineData(2, true)]
     public void Copy_OfOneShard_IsRecreatedOnlyForASnapshotWithADifferentShardCount(int shards, bool expected) =>
-        Assert.Equal(expected, WithSavedSize(Moved(Plan("shop")), new(shards, GiB)).HasOtherShards("shop"));
+        Assert.Equal(expected, WithSavedSize(AfterEarlierRound(Plan("shop")), new(shards, GiB)).ShardCountDiffers("shop"));
 
     [Theory]
     [InlineData("now", "ours", true, false)]
@@ -305,11 +336,11 @@ public sealed class MovePlanTests
     [InlineData(".kibana", ".kibana_1", false, true)]
     public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string holder, bool copyHasAliases, bool expected)
     {
-        var plan = With(Moved(Plan("shop")), Earlier with { HasAliases = copyHasAliases });
+        var plan = With(AfterEarlierRound(Plan("shop")), EarlierMark with { HasAliases = copyHasAliases });
         plan = plan with { Target = plan.Target with { Aliases = new Dictionary<string, string[]> { [alias] = [holder] } } };
 
-        Assert.Equal(expected, plan.TakesSnapshotsAliases);
-        Assert.False((plan with { Old = Old([], Shard) }).TakesSnapshotsAliases);
+        Assert.Equal(expected, plan.RestoresAliases);
+        Assert.False((plan with { OldCluster = OldCluster([], Shard) }).RestoresAliases);
     }
 
     [Theory]
@@ -354,27 +385,28 @@ public sealed class MovePlanTests
     [Fact]
     public void Proof_OfAnIndex_NeedsAResponseFromEachShardOnBothSides()
     {
-        var copy = Moved(Plan("shop")).Target.Indices["shop"];
+        var copy = AfterEarlierRound(Plan("shop")).Target.Indices["shop"];
         var second = Shard with { Shard = 1 };
-        var withTwoShards = Old([], Shard) with { Primaries = Primaries(Shard, second) };
+        var withTwoShards = OldCluster([], Shard) with { Primaries = Primaries(Shard, second) };
 
         Assert.Null(Check(null, Shard));
         Assert.Matches("does not respond on this cluster", Check(null));
         Assert.Matches("does not respond on this cluster", Check(null, Shard, second with { LastWrite = null }));
-        Assert.Matches("does not respond on the old cluster", Check(Old([], Shard with { LastWrite = null }), Shard));
+        Assert.Matches("does not respond on the old cluster", Check(OldCluster([], Shard with { LastWrite = null }), Shard));
         Assert.Matches("a different index of that name", Check(withTwoShards, Shard));
 
-        string? Check(OldState? old, params ShardStatistics[] here) => MoveVerification.CompareWithOld(copy, Primaries(here), old)?.What;
+        string? Check(OldState? old, params ShardStatistics[] localShards) =>
+            MoveVerification.CompareWithOld(copy, Primaries(localShards), old)?.What;
     }
 
-    private static string Reported(MovePlan plan) =>
+    private static string ObstacleText(MovePlan plan) =>
         string.Join('\n', ObstaclesOf(plan).Select(obstacle => $"{obstacle.Index}: {obstacle.What}; {obstacle.Remedy}"));
 
     private static List<Obstacle> ObstaclesOf(MovePlan plan) =>
-        [.. new RoundObstacles(plan).Find(), .. plan.Old is null ? [] : new LastRoundObstacles(plan, plan.Old).Find()];
+        [.. new RoundObstacles(plan).Find(), .. plan.OldCluster is null ? [] : new LastRoundObstacles(plan, plan.OldCluster).Find()];
 
     /// <summary>Creates the old cluster's state. The settings apply only to the index "shop".</summary>
-    private static OldState Old(JsonObject settings, ShardStatistics shard, params string[] others)
+    private static OldState OldCluster(JsonObject settings, ShardStatistics shard, params string[] others)
     {
         var plain = others.Select(name => new IndexDescription(name, new([], []), []));
         IndexDescription[] all = [new("shop", new([], settings), []), .. plain];
@@ -391,10 +423,10 @@ public sealed class MovePlanTests
         return new(All, Source, snapshot, RestorePlanTests.CreateTarget(role: "data_content"), Primaries());
     }
 
-    private static MovePlan Moved(MovePlan plan, string? source = Source, string block = "true", long? lastWrite = 9)
+    private static MovePlan AfterEarlierRound(MovePlan plan, string? source = Source, string block = "true", long? lastWrite = 9)
     {
         var settings = new Dictionary<string, string> { [MoveMark.BlockSetting] = block };
-        if (source is not null) settings[MoveMark.Setting] = $"{Earlier with { Source = source }}";
+        if (source is not null) settings[MoveMark.Setting] = $"{EarlierMark with { Source = source }}";
 
         var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
         return plan with

@@ -48,11 +48,13 @@ public sealed class WipeDecisionTests
     [InlineData(RollEnd.Completed, "8.17.2", 2, "8.18.0")]
     public void Goal_AfterARoll_IsThePreviousRevisionOnlyWhileNoNodeIsNewer(RollEnd end, string newestVersion, int revision, string version)
     {
-        var tried = SlotOutsideCluster.Ecs.With(0, slot => slot with { TaskDefinition = Make.Arn("es-a1", 2), Version = new(8, 18, 0) })
-            .With(1, slot => slot with { Version = new(8, 17, 1) }).With(2, slot => slot with { Exists = false });
+        var partlyUpgraded = SlotOutsideCluster.Ecs
+            .With(0, slot => slot with { TaskDefinition = Make.Arn("es-a1", 2), Version = new(8, 18, 0) })
+            .With(1, slot => slot with { Version = new(8, 17, 1) })
+            .With(2, slot => slot with { Exists = false });
         var nodes = SlotOutsideCluster.Cluster.Nodes.SetItem(
             1, SlotOutsideCluster.Cluster.Nodes[1]! with { Version = ElasticsearchVersion.Parse(newestVersion) });
-        var observed = SlotOutsideCluster with { Ecs = tried, Cluster = SlotOutsideCluster.Cluster with { Nodes = nodes } };
+        var observed = SlotOutsideCluster with { Ecs = partlyUpgraded, Cluster = SlotOutsideCluster.Cluster with { Nodes = nodes } };
 
         var goal = new WipeDecision(Make.Goal(3, 1, revision: 9), 0).GoalOf(observed, SlotOutsideCluster.Record with { End = end });
 

@@ -5,13 +5,13 @@ namespace Quorum.Tests.Roll;
 
 public sealed class WipeScriptTests
 {
-    private const string Future = "99999999999", AllFiles = ".hidden .quorum-lock .quorum-slot indices lost+found";
+    private const string FutureDeadline = "99999999999", AllFiles = ".hidden .quorum-lock .quorum-slot indices lost+found";
 
     [Theory]
-    [InlineData("es-a1", Future, false, ".quorum-lock .quorum-slot lost+found")]
-    [InlineData("es-b1", Future, false, AllFiles)]
+    [InlineData("es-a1", FutureDeadline, false, ".quorum-lock .quorum-slot lost+found")]
+    [InlineData("es-b1", FutureDeadline, false, AllFiles)]
     [InlineData("es-a1", "1", false, AllFiles)]
-    [InlineData("es-a1", Future, true, AllFiles)]
+    [InlineData("es-a1", FutureDeadline, true, AllFiles)]
     public async Task Script_OnlyInTimeOnItsOwnUnusedVolume_EmptiesIt(string slot, string deadline, bool inUse, string remainingFiles)
     {
         LinuxOnly.ForContainers();

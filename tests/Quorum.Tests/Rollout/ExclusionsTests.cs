@@ -81,8 +81,8 @@ public sealed class ExclusionsTests
 
     private void Drain(params string[] slots)
     {
-        var foreignNames = Current.Names.Except(RemovalMarks.OwnNames(Current.Names).SelectMany(RemovalMarks.Signed));
-        foreach (var write in Current.WritesFor([.. foreignNames, .. slots.SelectMany(RemovalMarks.Signed)]))
+        var foreignNames = Current.Names.Except(RemovalMarks.OwnNames(Current.Names).SelectMany(RemovalMarks.WithOwnerMarker));
+        foreach (var write in Current.WritesFor([.. foreignNames, .. slots.SelectMany(RemovalMarks.WithOwnerMarker)]))
         {
             var before = Effective();
             foreach (var (name, value) in write) Store(name, value);

@@ -39,11 +39,11 @@ public sealed class LockTests
     [InlineData(false, 0, false)]
     [InlineData(false, 90, false)]
     [InlineData(false, 91, true)]
-    public async Task Acquire_OfADeadRunsLock_WaitsForItsExpiryUnlessItRanHere(bool ranHere, int seconds, bool isTaken)
+    public async Task Acquire_OfADeadRunsLock_WaitsForItsExpiryUnlessItRanHere(bool ranHere, int seconds, bool isAcquired)
     {
         _versions.Add(HeldBy("Bob", host: ranHere ? Processes.HostIdentity : "elsewhere"));
 
-        Assert.Equal(isTaken, (await LockStore.AcquireAsync(Ann, Make.Now.AddSeconds(seconds), Expiry, default)).Held);
+        Assert.Equal(isAcquired, (await LockStore.AcquireAsync(Ann, Make.Now.AddSeconds(seconds), Expiry, default)).Held);
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class LockTests
         var reportedHolders = new List<string>();
         _cluster.Before = _ => _cluster.Holder = _cluster.Now < Make.Now + Expiry ? new(false, "Bob", Make.Now) : null;
 
-        await new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenWaiting = reportedHolders.Add }.TakeAsync("q", default);
+        await new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { OnWaiting = reportedHolders.Add }.TakeAsync("q", default);
 
         Assert.Equal(["Bob"], reportedHolders);
     }
@@ -134,8 +134,8 @@ public sealed class LockTests
         await heldLock.TakeAsync("q", default);
         _cluster.Now += Expiry;
 
-        (await heldLock.TermAsync()).ThrowIfStale();
-        (await heldLock.TermAsync()).ThrowIfStale();
+        (await heldLock.EnsureLeaseAsync()).ThrowIfStale();
+        (await heldLock.EnsureLeaseAsync()).ThrowIfStale();
 
         Assert.Equal(["lock", "beat"], _cluster.Told);
     }
@@ -143,15 +143,15 @@ public sealed class LockTests
     [Fact]
     public async Task Call_AfterASleepInWhichAnotherRunTookTheLock_IsRefusedAndStopsTheRun()
     {
-        string? lostTo = null;
-        var heldLock = new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenLost = holder => lostTo = holder };
+        string? newHolder = null;
+        var heldLock = new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { OnLost = holder => newHolder = holder };
         await heldLock.TakeAsync("q", default);
         _cluster.Now += Expiry;
         _cluster.Holder = new(false, "Bob", _cluster.Now);
 
-        await Assert.ThrowsAsync<TransientPortException>(async () => await heldLock.TermAsync());
+        await Assert.ThrowsAsync<TransientPortException>(async () => await heldLock.EnsureLeaseAsync());
 
-        Assert.Equal("Bob", lostTo);
+        Assert.Equal("Bob", newHolder);
     }
 
     [Theory]

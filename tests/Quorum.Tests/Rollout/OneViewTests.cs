@@ -48,9 +48,12 @@ public sealed class OneViewTests
     [InlineData("uuid-1", false)]
     [InlineData("another", true)]
     [InlineData(null, true)]
-    public void Slots_ThatSeemOut_AreStoppedOnlyWhenTheirNodesAgree(string? follows, bool areStopped)
+    public void Slots_ThatSeemOut_AreStoppedOnlyWhenTheirNodesAgree(string? nodeClusterUuid, bool areStopped)
     {
-        var cluster = new ObedientCluster(Make.Goal(3, 1), observed => OnlyFirstSlotJoined(observed, "uuid-1")) { Follows = follows };
+        var cluster = new ObedientCluster(Make.Goal(3, 1), observed => OnlyFirstSlotJoined(observed, "uuid-1"))
+        {
+            Follows = nodeClusterUuid
+        };
         var result = cluster.Roll(Make.Quick);
         Assert.Equal(areStopped, cluster.Told.Any(call => call.StartsWith("stop", StringComparison.Ordinal)));
         Assert.Equal(

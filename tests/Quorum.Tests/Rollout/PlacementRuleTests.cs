@@ -110,7 +110,7 @@ public sealed class PlacementRuleTests
     [InlineData(0, null)]
     [InlineData(5, "logs")]
     public void Filter_ThatBarsOneOfTwoCopies_BlocksOnlyThatCopysSlot(int restartingSlot, string? index) =>
-        Assert.Equal(index, PlacementRules.Find(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restartingSlot))?.Index);
+        Assert.Equal(index, PlacementRules.FindConstrained(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restartingSlot))?.Index);
 
     [Fact]
     public void Roll_FilterOfAShrinkThatIsUnderWay_IsWaitedFor()
@@ -214,7 +214,7 @@ public sealed class PlacementRuleTests
         var (first, second) = (OnA1AndC2 with { Filter = OnlyA1 }, Make.Shard("logs", 1, 0, 2) with { Filter = OnlyA1 });
         var view = View(first, observed => observed with { Cluster = observed.Cluster with { Shards = [first, second] } });
 
-        Assert.NotNull(PlacementRules.Find(view, SlotSet.Of(5)));
+        Assert.NotNull(PlacementRules.FindConstrained(view, SlotSet.Of(5)));
     }
 
     [Theory]

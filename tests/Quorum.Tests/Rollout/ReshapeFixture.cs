@@ -13,7 +13,7 @@ internal sealed record ReshapeFixture
 {
     public static readonly DateTimeOffset Now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private static readonly ElasticsearchVersion Running = ElasticsearchVersion.Parse("8.17.2");
+    private static readonly ElasticsearchVersion RunningVersion = ElasticsearchVersion.Parse("8.17.2");
 
     /// <param name="slotSpecs">The slots, separated by spaces. A leading <c>*</c> creates the slot in each of the three zones.</param>
     public ReshapeFixture(string slotSpecs, string version = "8.17.2")
@@ -31,7 +31,10 @@ internal sealed record ReshapeFixture
             At = Now,
             Health = HealthStatus.Green,
             Nodes =
-                [.. slots.Select(slot => slot.Was == "" ? null : new NodeView(slot.Name, slot.Name, "", Running, RolesOf(slot.Was), 0))],
+            [
+                .. slots.Select(slot =>
+                    slot.Was == "" ? null : new NodeView(slot.Name, slot.Name, "", RunningVersion, RolesOf(slot.Was), 0))
+            ],
             Joined = Shape.Goal.All.Where(slot => slots[slot].Was != ""),
             Voters = masters,
         };
@@ -53,13 +56,13 @@ internal sealed record ReshapeFixture
 
     public bool HasPassedRefusals { get; init; }
 
-    public string? Bootstrapped { get; init; } = "uuid";
+    public string? BootstrappedUuid { get; init; } = "uuid";
 
     public string? EcsReadError { get; init; }
 
     public ReshapeView View =>
         new(Shape, Policy, Now, EcsReadError is null ? new(Now, Services) : EcsSnapshot.Unreadable(EcsReadError, Services.Length), Cluster,
-            Bootstrapped, Memory)
+            BootstrappedUuid, Memory)
         {
             HasRolled = HasRolled,
             HasRevived = HasRevived,
@@ -90,7 +93,7 @@ internal sealed record ReshapeFixture
             [.. names.Split(' ').Select(name => new ShutdownRecord(name, IndexOf(name), "remove", reason ?? RemovalMarks.Reason(name)))],
     });
 
-    public ReshapeFixture Filter(string names) =>
+    public ReshapeFixture WithExcludedNames(string names) =>
         With(cluster => cluster with { StuckSettings = [$"cluster.routing.allocation.exclude._name={names}"] });
 
     public ReshapeFixture WithVotingExclusion(string names) => With(cluster => cluster with { VotingExclusions = [.. names.Split(',')] });
@@ -117,7 +120,7 @@ internal sealed record ReshapeFixture
         Memory = Memory with { StartedAt = Now.AddMinutes(-5), UnreadSince = Now.AddMinutes(-5) },
     };
 
-    public ReshapeFixture Waited(string rule, int minutes) =>
+    public ReshapeFixture AfterWaiting(string rule, int minutes) =>
         this with { Memory = Memory with { Waiting = new(WaitFor.Rule, rule), WaitingSince = Now.AddMinutes(-minutes) } };
 
     private int IndexOf(string name) => Shape.Goal.IndexOf(name);

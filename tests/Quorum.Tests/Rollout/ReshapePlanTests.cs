@@ -29,7 +29,9 @@ public sealed class ReshapePlanTests
             new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2"),
             "each shard of logs has 4 copies, but tier data_content would have only 3 nodes"),
         ["replicas follow the nodes"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, min: 1), null),
-        ["people have closed the rest"] = (new ReshapeFixture("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have only 1 node"),
+        ["people have closed the rest"] = (
+            new ReshapeFixture("*1:md *2:d>").Shard("a2 c2").WithExcludedNames("a1,b*"),
+            "would have only 1 node"),
         ["an index must stay on the leaving slots"] = (
             WithIndexFilter("include._name=*2"),
             "some shard copies of logs would have no node to move to: index.routing.allocation.include._name=*2 leaves"),

@@ -9,9 +9,9 @@ namespace Quorum.Tests.Rollout;
 public sealed class ReshapeRollTests
 {
     private static readonly ReshapeFixture RemovesSlot = new("*1:md a2:d> a3:>d"),
-        Changes = new("*1:md a2:d>md"),
+        GainsMasterRole = new("*1:md a2:d>md"),
         LosesDataRole = new("*1:md a2:md>m");
-    private static readonly ReshapeFixture LosesVote = new("a1:md b1:md c1:md>d a2:>md");
+    private static readonly ReshapeFixture LosesMasterRole = new("a1:md b1:md c1:md>d a2:>md");
 
     private static readonly Dictionary<string, (ReshapeFixture Cluster, ReshapeKind Kind, string Slot, string Goal)> Rolls = new()
     {
@@ -21,15 +21,16 @@ public sealed class ReshapeRollTests
         ["unread, and it runs"] = (RemovesSlot.Unreadable(), ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
         ["unread, and it is down"] = (RemovesSlot.Down("a2").Unreadable(), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
         ["it is started again as it was"] = (RemovesSlot.Stopped("a2"), ReshapeKind.Revive, "a2", "(a1) (a2) (b1) (c1)"),
-        ["new roles wait for their turn"] = (Changes, ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
-        ["it is their turn"] = (Changes, ReshapeKind.ChangeRoles, "a2", "a1 a2 b1 c1"),
-        ["there never was a cluster"] = (Changes.Unreadable() with { Bootstrapped = null }, ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
-        ["the cluster is unread"] = (Changes.Failed("a2").Unreadable(), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
-        ["the slot is just down"] = (Changes.Down("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
-        ["ECS has given up on it"] = (Changes.Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
-        ["it crashes while a voter is down"] = (Changes.Crashing("a2").Down("b1"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
+        ["new roles wait for their turn"] = (GainsMasterRole, ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
+        ["it is their turn"] = (GainsMasterRole, ReshapeKind.ChangeRoles, "a2", "a1 a2 b1 c1"),
+        ["there never was a cluster"] =
+            (GainsMasterRole.Unreadable() with { BootstrappedUuid = null }, ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
+        ["the cluster is unread"] = (GainsMasterRole.Failed("a2").Unreadable(), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
+        ["the slot is just down"] = (GainsMasterRole.Down("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
+        ["ECS has given up on it"] = (GainsMasterRole.Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
+        ["it crashes while a voter is down"] = (GainsMasterRole.Crashing("a2").Down("b1"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
         ["its volume may hold shards"] = (LosesDataRole.Failed("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
-        ["its vote is needed"] = (LosesVote.Failed("c1"), ReshapeKind.Roll, "a2", "a1 a2 b1 (c1)"),
+        ["its vote is needed"] = (LosesMasterRole.Failed("c1"), ReshapeKind.Roll, "a2", "a1 a2 b1 (c1)"),
         ["three vote without it"] = (new ReshapeFixture("*1:md a2:md>d").Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
     };
 
@@ -49,7 +50,10 @@ public sealed class ReshapeRollTests
     [Fact]
     public void Cluster_AsARollSeesIt_HasOnlyOtherPeoplesMarks()
     {
-        var marks = RemovesSlot.WithShutdownRecord("a2").Filter("a2,a2.by-quorum").WithVotingExclusion("a2,a2.by-quorum,old").View.Marks;
+        var marks = RemovesSlot.WithShutdownRecord("a2")
+            .WithExcludedNames("a2,a2.by-quorum")
+            .WithVotingExclusion("a2,a2.by-quorum,old")
+            .View.Marks;
 
         var observed = marks.ClusterWithoutMarks([]);
 

@@ -13,10 +13,10 @@ public sealed class ReshapeSituationTests
     private static readonly ReshapeFixture
         Unchanged = new("*1:md a2:d"),
         RemovesA2 = new("*1:md a2:d>"),
-        Drains = RemovesA2.Filter(OwnMarkA2),
-        Drained = Drains.WithShutdownRecord("a2"),
+        Draining = RemovesA2.WithExcludedNames(OwnMarkA2),
+        Drained = Draining.WithShutdownRecord("a2"),
         MastersLeave = new ReshapeFixture("*0:m *1:m> *2:d")
-            .Filter($"{OwnMarkA1},b1,b1.by-quorum,c1,c1.by-quorum")
+            .WithExcludedNames($"{OwnMarkA1},b1,b1.by-quorum,c1,c1.by-quorum")
             .WithShutdownRecord("a1 b1 c1"),
         LosesMasterRole = new("*0:m *1:md>d"),
         LosesDataRole = new("*1:md>m *2:d");
@@ -37,7 +37,7 @@ public sealed class ReshapeSituationTests
         ["unread after that roll"] = (Unchanged.Unreadable(), "Wait elasticsearch-unreadable"),
         ["unread, as a person said"] = (Unchanged.Unreadable() with { Policy = EcsAlone }, "Complete"),
         ["unread before a reshaping"] = (RemovesA2.Unreadable() with { HasRolled = false }, "Wait elasticsearch-unreadable"),
-        ["there never was a cluster"] = (RemovesA2.Stopped("a1").Unreadable() with { HasRolled = false, Bootstrapped = null }, "Roll"),
+        ["there never was a cluster"] = (RemovesA2.Stopped("a1").Unreadable() with { HasRolled = false, BootstrappedUuid = null }, "Roll"),
         ["a person says that it is down"] = (RemovesA2.Stopped("a1").Unreadable() with { HasRolled = false, Policy = EcsAlone }, "Roll"),
         ["no slot leaves on their word"] = (RemovesA2.Unreadable() with { Policy = EcsAlone }, "Wait elasticsearch-unreadable"),
         ["a master is stopped"] = (RemovesA2.Stopped("a1").Stopped("a2").Unreadable(), "Revive a1"),
@@ -49,23 +49,26 @@ public sealed class ReshapeSituationTests
 
         ["leaving slots drain together"] = (new("*1:md *2:d>"), "Drain a2, b2, c2"),
         ["copies move"] =
-            (Drains.Shard("a2 b1").With(observed => observed with { Relocating = 1 }).Waited("draining", 60), "Wait a2 draining"),
-        ["no copy moves"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 9), "Wait a2 drain-stalled"),
-        ["no copy moves for long"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 11), "Halt a2 drain-stalled"),
+            (Draining.Shard("a2 b1").With(observed => observed with { Relocating = 1 }).AfterWaiting("draining", 60), "Wait a2 draining"),
+        ["no copy moves"] = (Draining.Shard("a2 b1").AfterWaiting("drain-stalled", 9), "Wait a2 drain-stalled"),
+        ["no copy moves for long"] = (Draining.Shard("a2 b1").AfterWaiting("drain-stalled", 11), "Halt a2 drain-stalled"),
         ["nothing has happened for days"] = (
-            Drains.Shard("a2 b1") with { Memory = Drains.Memory with { LastActionAt = ReshapeFixture.Now.AddDays(-9) } },
+            Draining.Shard("a2 b1") with { Memory = Draining.Memory with { LastActionAt = ReshapeFixture.Now.AddDays(-9) } },
             "Halt a2 drain-stalled"),
-        ["a copy is being built"] = (Drains.Shard("a2 b1").With(observed => observed with { Initializing = 1 }), "Wait a2 draining"),
-        ["a snapshot holds a copy"] = (Drains.Shard("a2 b1").With(observed => observed with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
+        ["a copy is being built"] = (Draining.Shard("a2 b1").With(observed => observed with { Initializing = 1 }), "Wait a2 draining"),
+        ["a snapshot holds a copy"] = (
+            Draining.Shard("a2 b1").With(observed => observed with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
         ["a copy is on its way to it"] = (
-            Drains.Shard("a1 b1", movesTo: "a2").With(observed => observed with { Relocating = 1 }), "Wait a2 draining"),
+            Draining.Shard("a1 b1", movesTo: "a2").With(observed => observed with { Relocating = 1 }), "Wait a2 draining"),
         ["a copy moves elsewhere"] = (Drained.Shard("a1 b1", movesTo: "c1").With(observed => observed with { Relocating = 1 }), "Stop a2"),
         ["clients may still come"] = (Drained with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
         ["a slot that stays is down"] = (Drained.Down("b1"), "Wait a2 declared-slots-up"),
-        ["somebody else is at work on it"] = (RemovesA2.WithShutdownRecord("a2", "rack").Filter(OwnMarkA2), "Wait a2 record-of-others"),
-        ["somebody is at work on another slot"] = (RemovesA2.Down("a2").Filter(OwnMarkA2).WithShutdownRecord("b1", "rack"), "Stop a2"),
-        ["it is empty"] = (Drains.Shard("a1 b1"), "MarkForRemoval a2"),
-        ["one of several is empty"] = (new ReshapeFixture("*1:md *2:d>").Filter("*2").Shard("a2 b2"), "MarkForRemoval c2"),
+        ["somebody else is at work on it"] = (
+            RemovesA2.WithShutdownRecord("a2", "rack").WithExcludedNames(OwnMarkA2), "Wait a2 record-of-others"),
+        ["somebody is at work on another slot"] = (
+            RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).WithShutdownRecord("b1", "rack"), "Stop a2"),
+        ["it is empty"] = (Draining.Shard("a1 b1"), "MarkForRemoval a2"),
+        ["one of several is empty"] = (new ReshapeFixture("*1:md *2:d>").WithExcludedNames("*2").Shard("a2 b2"), "MarkForRemoval c2"),
         ["it is empty, and has its record"] = (Drained.Shard("a1 b1"), "Stop a2"),
         ["an earlier release drains by a record"] =
             (RemovesA2.WithShutdownRecord("a2").Shard("a2 b1") with { HasRolled = false }, "Drain a2"),
@@ -76,10 +79,10 @@ public sealed class ReshapeSituationTests
         ["its service is gone"] = (new("*1:md a2:>"), "Complete a2"),
 
         ["a leaving slot is down"] = (RemovesA2.Down("a2"), "Drain a2"),
-        ["down, and its copy is missing"] = (RemovesA2.Down("a2").Filter(OwnMarkA2).Shard("b1 -"), "Wait a2 green"),
-        ["down, and its copy is rebuilt"] = (RemovesA2.Down("a2").Filter(OwnMarkA2).Shard("b1 a1"), "Stop a2"),
+        ["down, and its copy is missing"] = (RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).Shard("b1 -"), "Wait a2 green"),
+        ["down, and its copy is rebuilt"] = (RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).Shard("b1 a1"), "Stop a2"),
         ["down with an only copy, whatever is skipped"] = (
-            RemovesA2.Down("a2").Filter(OwnMarkA2).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
+            RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
             "Wait a2 only-copy"),
         ["stopped while a replica is rebuilt"] = (RemovesA2.Stopped("a2").Shard("b1 -"), "Wait a2 green"),
         ["stopped with an only copy"] = (RemovesA2.Stopped("a2").Shard("-"), "Revive a2"),
@@ -102,19 +105,21 @@ public sealed class ReshapeSituationTests
         ["roles are gained first"] = (new("*1:md>d *2:d>md"), "ChangeRoles a2"),
         ["roles change before slots leave"] = (new("*0:m> *1:d>md"), "ChangeRoles a1"),
         ["a slot gives up its data"] = (LosesDataRole.Shard("a1 b1"), "Drain a1"),
-        ["it has given up its data"] = (LosesDataRole.Shard("a2 b1").Filter(OwnMarkA1), "ChangeRoles a1"),
-        ["it may have files of a moving shard"] = (LosesDataRole.Shard("a2 b2", movesTo: "c2").Filter(OwnMarkA1), "Wait a1 files-left"),
+        ["it has given up its data"] = (LosesDataRole.Shard("a2 b1").WithExcludedNames(OwnMarkA1), "ChangeRoles a1"),
+        ["it may have files of a moving shard"] = (
+            LosesDataRole.Shard("a2 b2", movesTo: "c2").WithExcludedNames(OwnMarkA1), "Wait a1 files-left"),
         ["it keeps its data role while a shard moves"] = (
             LosesMasterRole.Shard("a1 b1", movesTo: "c1").WithVotingExclusion(OwnMarkA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["it gives up a tier in use"] = (new ReshapeFixture("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
         ["it gives up unused tiers"] = (new ReshapeFixture("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
 
         ["taken back with a record"] = (Unchanged.WithShutdownRecord("a2"), "EndDrain"),
-        ["taken back with a filter"] = (Unchanged.Filter(OwnMarkA2), "EndDrain"),
+        ["taken back with a filter"] = (Unchanged.WithExcludedNames(OwnMarkA2), "EndDrain"),
         ["taken back with an exclusion"] = (Unchanged.WithVotingExclusion(OwnMarkA1), "ClearVotingExclusions"),
         ["taken back while it stops"] = (Unchanged.WithShutdownRecord("a2").Stopping("a2"), "Wait a2 stopping"),
         ["a mark has outlived its slot"] = (Unchanged.WithShutdownRecord("a9"), "EndDrain"),
-        ["other people's marks"] = (Unchanged.Filter("a2").WithVotingExclusion("a1").WithShutdownRecord("b1", "rack"), "Complete"),
+        ["other people's marks"] = (
+            Unchanged.WithExcludedNames("a2").WithVotingExclusion("a1").WithShutdownRecord("b1", "rack"), "Complete"),
         ["their exclusion beside ours"] = (Unchanged.WithVotingExclusion($"{OwnMarkA1},b1"), "Wait exclusion-of-others"),
     };
 
@@ -138,11 +143,11 @@ public sealed class ReshapeSituationTests
     [InlineData("a2 b1", "draining", false)]
     [InlineData("a2 -", "green", false)]
     [InlineData("a1 a2 b1 c1", "too-many-replicas", false)]
-    public void Drain_AfterAHalt_StaysIfItCanFinish(string copies, string reason, bool stays)
+    public void Drain_AfterAHalt_StaysIfItCanFinish(string copies, string reason, bool keepsDrain)
     {
-        var cleanup = MarkCleanup.NextStepAfterHalt(Drains.Shard(copies).View, [new(reason, "", "")]);
+        var cleanup = MarkCleanup.NextStepAfterHalt(Draining.Shard(copies).View, [new(reason, "", "")]);
 
-        Assert.Equal(stays ? null : ReshapeKind.EndDrain, cleanup?.Kind);
+        Assert.Equal(keepsDrain ? null : ReshapeKind.EndDrain, cleanup?.Kind);
     }
 
     /// <param name="observations">One entry for each poll: the slots that hold the shard's copies,
@@ -154,7 +159,7 @@ public sealed class ReshapeSituationTests
     [InlineData(true, "a1 b2>a2", "b2 a2>c2", "b2 a2>c2")]
     [InlineData(false, "a1 b2>a2", "a2 b2")]
     [InlineData(false, "a1 b2>a2", "a2 b2", "a2 b2>c2")]
-    public void Files_OfADrainedShard_MayBeLeftUntilItWasSeenAtRest(bool mayBeLeft, params string[] observations)
+    public void Files_OfADrainedShard_MayBeLeftUntilItWasSeenAtRest(bool mayHaveLeftovers, params string[] observations)
     {
         var files = new LeftoverShardFiles(LosesDataRole.Slots("a1"));
 
@@ -162,7 +167,7 @@ public sealed class ReshapeSituationTests
             .Select(observation => files.Track(LosesDataRole.Shard(observation[0], movesTo: observation.ElementAtOrDefault(1)).Cluster))
             .ToList();
 
-        Assert.Equal(mayBeLeft, found[^1].Count > 0);
+        Assert.Equal(mayHaveLeftovers, found[^1].Count > 0);
     }
 
     [Fact]
@@ -216,9 +221,9 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void Filter_WithOtherPeoplesNames_KeepsThem()
     {
-        var marks = RemovesA2.Filter($"old-*, {OwnMarkA2},b1").View.Marks;
+        var marks = RemovesA2.WithExcludedNames($"old-*, {OwnMarkA2},b1").View.Marks;
 
-        Assert.Equal(["old-*", "b1"], marks.FilterOf(SlotSet.Empty));
+        Assert.Equal(["old-*", "b1"], marks.ExcludedNamesFor(SlotSet.Empty));
         Assert.Equal("cluster.routing.allocation.exclude._name=old-*,b1", Assert.Single(marks.ClusterWithoutMarks([]).StuckSettings));
     }
 

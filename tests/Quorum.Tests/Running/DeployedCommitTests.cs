@@ -123,7 +123,7 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.False(unknown.Commit.IsNewerThan(new(_folder.Path)));
 
         static bool IsOlder(DeployedCommit commit, string root) =>
-            Divergence.Between(commit, root, isMainsWorkflow: true, Advice.Deploy)?.What.Contains("is older than") == true;
+            Divergence.Between(commit, root, isMainWorkflow: true, Advice.Deploy)?.What.Contains("is older than") == true;
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class DeployedCommitTests : IDisposable
 
         var main = new MainBranch("main", _folder[root], variables.GetValueOrDefault);
 
-        Assert.Equal((isMain, isPreview), (main.IsCheckedOut, main.IsPreviewed));
+        Assert.Equal((isMain, isPreview), (main.IsCheckedOut, main.IsPullRequestToMain));
 
         variables.Remove("GITHUB_ACTIONS");
         Assert.False(main.IsWorkflowsCheckout);
@@ -190,7 +190,7 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.False(IsTrusted(mainCommit with { EditedIn = "elsewhere" }, TheirClone));
 
         static bool IsTrusted(DeployedCommit commit, string root) =>
-            Divergence.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is null;
+            Divergence.Between(commit, root, isMainWorkflow: true, Advice.Deploy) is null;
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), OurClone), StringComparison.Ordinal);
 
     private static string? WhyUnknown(DeployedCommit deployed, string root) =>
-        Divergence.Between(deployed, root, isMainsWorkflow: false, Advice.Deploy)?.What;
+        Divergence.Between(deployed, root, isMainWorkflow: false, Advice.Deploy)?.What;
 
     private static void Run(string folder, params string[] arguments) => Assert.Equal(0, Git.Run(folder, arguments));
 

@@ -21,7 +21,7 @@ public sealed class LostConnectionTests
 
     private static readonly QuorumSettings Local = TaskDefinitionTests.Settings(CloudKind.Local) with { Profile = "local" };
 
-    public static TheoryData<Exception> Gone =>
+    public static TheoryData<Exception> ConnectionErrors =>
         [
             new HttpRequestException("Connection refused (127.0.0.1:4599)"),
             new TransientPortException("ec2:DescribeInstances: Connection refused"),
@@ -30,14 +30,14 @@ public sealed class LostConnectionTests
         new AmazonServiceException("Rate exceeded") { StatusCode = HttpStatusCode.BadRequest, ErrorCode = "ThrottlingException" }];
 
     [Theory]
-    [MemberData(nameof(Gone))]
+    [MemberData(nameof(ConnectionErrors))]
     public void NoResponse_OnTheEmbeddedAws_NamesItsLogAndTheCommandThatResumes(Exception error)
     {
-        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
-        Assert.Equal($"The connection was lost: {error.Message}", told.Message);
-        Assert.Contains(".nuke/temp/local/local/log.txt", told.WayOut);
-        Assert.StartsWith($"resume with {StageException.SameCommand}", told.WayOut, StringComparison.Ordinal);
-        Assert.Same(error, told.InnerException);
+        var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+        Assert.Equal($"The connection was lost: {error.Message}", explained.Message);
+        Assert.Contains(".nuke/temp/local/local/log.txt", explained.WayOut);
+        Assert.StartsWith($"resume with {StageException.SameCommand}", explained.WayOut, StringComparison.Ordinal);
+        Assert.Same(error, explained.InnerException);
     }
 
     [Theory]
@@ -48,21 +48,21 @@ public sealed class LostConnectionTests
     {
         var error = new ElasticsearchException("PUT /books", new("https://es-a1"), null, type, "the reason");
 
-        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+        var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
 
-        Assert.Contains(expected, told.Message);
-        Assert.DoesNotContain("Rollback", told.WayOut);
+        Assert.Contains(expected, explained.Message);
+        Assert.DoesNotContain("Rollback", explained.WayOut);
     }
 
     [Fact]
     public void NoResponse_OnAnAccount_NamesNetworkAndCredentials()
     {
-        var told = Assert.IsType<StageException>(
+        var explained = Assert.IsType<StageException>(
             LostConnection.Explain(
                 new TransientPortException("ecs:ListTasks: no answer in time"),
                 Local with { Cloud = CloudKind.Aws, Profile = "prod" }));
-        Assert.Contains("credentials", told.WayOut);
-        Assert.DoesNotMatch("embedded|temp/local", told.WayOut);
+        Assert.Contains("credentials", explained.WayOut);
+        Assert.DoesNotMatch("embedded|temp/local", explained.WayOut);
     }
 
     public static TheoryData<Exception> No =>
@@ -75,9 +75,9 @@ public sealed class LostConnectionTests
     [MemberData(nameof(No))]
     public void Refused_ShowsHowToFindTheMissingPermission(Exception error)
     {
-        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
-        Assert.Contains("AWS refused a call", told.Message);
-        Assert.Contains("./build.sh Verify", told.WayOut);
+        var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+        Assert.Contains("AWS refused a call", explained.Message);
+        Assert.Contains("./build.sh Verify", explained.WayOut);
     }
 
     [Fact]
@@ -85,8 +85,8 @@ public sealed class LostConnectionTests
     {
         var error = new ElasticsearchException(
             "GET /", new Uri("https://es-a1:9200"), HttpStatusCode.Unauthorized, "security_exception", "unable to authenticate user");
-        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
-        Assert.StartsWith("set new passwords with ./build.sh RotateSecrets", told.WayOut, StringComparison.Ordinal);
+        var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+        Assert.StartsWith("set new passwords with ./build.sh RotateSecrets", explained.WayOut, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -105,11 +105,11 @@ public sealed class LostConnectionTests
         var error = await Assert.ThrowsAsync<StageException>(
             () => AwsFailures.Explain("Not read", "ssm:GetParameter", () => AwsFailures.Classify<int>("ssm", () => throw cause, default)));
 
-        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
+        var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
 
-        Assert.Equal(expected, told.Message);
-        Assert.StartsWith("log in", told.WayOut, StringComparison.Ordinal);
-        Assert.Contains("aws configure export-credentials", told.WayOut, StringComparison.Ordinal);
+        Assert.Equal(expected, explained.Message);
+        Assert.StartsWith("log in", explained.WayOut, StringComparison.Ordinal);
+        Assert.Contains("aws configure export-credentials", explained.WayOut, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -124,7 +124,7 @@ public sealed class LostConnectionTests
     public void Credentials_ThatExpireOrAreMissing_GetAdviceThatFitsWhereTheBuildRuns(string where, bool isJob, string advice)
     {
         const string expired = "ExpiredTokenException: The security token included in the request is expired";
-        var none = new NoCredentialsException(new AmazonClientException("Failed to resolve AWS credentials."));
+        var noCredentials = new NoCredentialsException(new AmazonClientException("Failed to resolve AWS credentials."));
         var halt = HaltReason.Refused($"ecs: {expired}");
         Exception error = where switch
         {
@@ -132,16 +132,16 @@ public sealed class LostConnectionTests
             "a roll" => new RollEndedException(
                 new("halted", halt.Text, halt.WayOut, "", default, 0, [], [], [], [], [], [], SampleReport.Of().Roll!)),
             "the check of the account" => FailedCheck(expired),
-            "none for a call" => none,
-            _ => FailedCheck(none.Message),
+            "none for a call" => noCredentials,
+            _ => FailedCheck(noCredentials.Message),
         };
-        Invocation.Current = new("prod", ["Deploy"], []) { Variable = _ => isJob ? "true" : null };
+        Invocation.Current = new("prod", ["Deploy"], []) { GetVariable = _ => isJob ? "true" : null };
 
-        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
+        var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
 
-        Assert.StartsWith(advice, told.WayOut, StringComparison.Ordinal);
-        Assert.Equal(!isJob, told.WayOut.Contains("aws sso login", StringComparison.Ordinal));
-        if (error is StageException) Assert.Equal(error.Message, told.Message);
+        Assert.StartsWith(advice, explained.WayOut, StringComparison.Ordinal);
+        Assert.Equal(!isJob, explained.WayOut.Contains("aws sso login", StringComparison.Ordinal));
+        if (error is StageException) Assert.Equal(error.Message, explained.Message);
 
         static StageException FailedCheck(string why) => Assert.Throws<StageException>(() => Preflight.Require(
             new() { AccountId = "123456789012", Caller = new Quorum.Smoke.Failed(why) },

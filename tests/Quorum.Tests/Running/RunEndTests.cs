@@ -32,13 +32,13 @@ public sealed class RunEndTests
     [InlineData("-1")]
     [InlineData("99999999999999999999")]
     public void JobsEnd_ThatIsNoTime_IsRefused(string jobEnd) =>
-        Assert.Contains(RunDeadline.JobVariable, Assert.Throws<StageException>(() => Read(jobEnd, credentialsExpiry: null)).Message);
+        Assert.Contains(RunDeadline.JobEndVariable, Assert.Throws<StageException>(() => Read(jobEnd, credentialsExpiry: null)).Message);
 
     private static RunDeadline? Read(string? jobEnd, string? credentialsExpiry, string? token = "token", bool usesAws = true)
     {
         var variables = new Dictionary<string, string?>
         {
-            [RunDeadline.JobVariable] = jobEnd,
+            [RunDeadline.JobEndVariable] = jobEnd,
             [RunDeadline.CredentialExpiryVariable] = credentialsExpiry,
             ["AWS_SESSION_TOKEN"] = token,
         };

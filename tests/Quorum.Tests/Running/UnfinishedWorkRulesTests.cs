@@ -16,9 +16,9 @@ public sealed class UnfinishedWorkRulesTests
     [Fact]
     public void Command_ThatTheTableLacks_RunsBesideNothing()
     {
-        Assert.All(Commands, unfinished => Assert.Equal(WorkHandling.Waits, HandlingOf("Defragment", unfinished)));
+        Assert.All(Commands, unfinished => Assert.Equal(WorkHandling.IsRefused, HandlingOf("Defragment", unfinished)));
 
-        var notRefused = Commands.Where(newCommand => HandlingOf(newCommand, "Defragment") != WorkHandling.Waits);
+        var notRefused = Commands.Where(newCommand => HandlingOf(newCommand, "Defragment") != WorkHandling.IsRefused);
         Assert.Equal(["Destroy", "RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"], notRefused.Order());
     }
 
@@ -42,21 +42,22 @@ public sealed class UnfinishedWorkRulesTests
 
     /// <summary>Commands that have the same rules share a row.</summary>
     private static string Row(WorkKind[] kinds) =>
-        $"| {Code([.. kinds.SelectMany(kind => kind.Commands)])} {Cells(kinds[0], isShared: kinds.Length > 1)}";
+        $"| {AsInlineCode([.. kinds.SelectMany(kind => kind.Commands)])} {Cells(kinds[0], isShared: kinds.Length > 1)}";
 
     private static string Cells(WorkKind kind, bool isShared)
     {
-        var refused = Commands.Where(newCommand => HandlingOf(newCommand, kind.Commands[0]) == WorkHandling.Waits);
-        WorkHandlingRule[] rules = [new(WorkHandling.Waits, [.. refused]), .. kind.Rules];
+        var refused = Commands.Where(newCommand => HandlingOf(newCommand, kind.Commands[0]) == WorkHandling.IsRefused);
+        WorkHandlingRule[] rules = [new(WorkHandling.IsRefused, [.. refused]), .. kind.Rules];
         var cells = $"| {kind.RerunDescription} | "
-            + $"{Cell(WorkHandling.Resumes)} | {Cell(WorkHandling.Drops)} | {Cell(WorkHandling.Waits)} |\n";
-        return isShared ? cells.Replace(Code(kind.Commands), "the same command", StringComparison.Ordinal) : cells;
+            + $"{Cell(WorkHandling.Resumes)} | {Cell(WorkHandling.Supersedes)} | {Cell(WorkHandling.IsRefused)} |\n";
+        return isShared ? cells.Replace(AsInlineCode(kind.Commands), "the same command", StringComparison.Ordinal) : cells;
 
         string Cell(WorkHandling handling) =>
             string.Join("; ", rules.Where(rule => rule.Handling == handling && rule.Commands is not []).Select(Describe));
     }
 
-    private static string Describe(WorkHandlingRule rule) => Code(rule.Commands) + (rule.Condition is null ? "" : $" if {rule.Condition}");
+    private static string Describe(WorkHandlingRule rule) =>
+        AsInlineCode(rule.Commands) + (rule.Condition is null ? "" : $" if {rule.Condition}");
 
-    private static string Code(string[] commands) => string.Join(", ", commands.Select(command => $"`{command}`"));
+    private static string AsInlineCode(string[] commands) => string.Join(", ", commands.Select(command => $"`{command}`"));
 }

@@ -34,7 +34,7 @@ public sealed class UnfinishedWorkTests
         var random = new Random(56);
         for (var round = 0; round < 100; round++)
         {
-            var records = Enumerable.Range(0, random.Next(1, 30)).Select(_ => AnyWork(random)).ToList();
+            var records = Enumerable.Range(0, random.Next(1, 30)).Select(_ => RandomWork(random)).ToList();
 
             var kept = WorkText.TrimToFit(records);
             var text = WorkText.Write(kept);
@@ -79,14 +79,14 @@ public sealed class UnfinishedWorkTests
             OptionsOf(new ShipperCommand("beat", "a-*+b", LoginAction: null, LoginKey: "30d")));
         Assert.False(new CurlCommand("/_security/user/ann", "PUT", """{"password":"x"}""", null, "prod").IsRecorded);
 
-        static string OptionsOf(Command command) => string.Join(' ', command.Finish.ToArguments());
+        static string OptionsOf(Command command) => string.Join(' ', command.ResumeCommand.ToArguments());
     }
 
     [Fact]
     public void Settings_OnTheCommandLine_AreKeptWhenTheyShapeTheCluster()
     {
         string[] arguments = ["Deploy", "--volume-size", "200", "--cluster-name", "b", "--skip-rules", "green"];
-        var run = Quorum.Input.Settings.Setting.Run("prod", arguments);
+        var run = Quorum.Input.Settings.Setting.InvocationOf("prod", arguments);
 
         Assert.Equal([("--volume-size", "200")], run.ConfigurationOptions(Advice.Deploy));
         Assert.Empty(run.ConfigurationOptions(Advice.Snapshot));
@@ -107,29 +107,31 @@ public sealed class UnfinishedWorkTests
         Assert.Equal(Change.None, AwsChanges.Of(new Ssm.PutParameterRequest { Name = "/quorum/a/roll/lock" }));
         Assert.Equal(Change.None, AwsChanges.Of(new Ssm.SendCommandRequest()));
         Assert.Equal(Change.Prepares, AwsChanges.Of(new Amazon.ECR.Model.PutImageRequest()));
-        Assert.Equal(Change.Lasts, AwsChanges.Of(new Ssm.PutParameterRequest { Name = "/quorum/a/tls/state" }));
-        Assert.Equal(Change.Lasts, AwsChanges.Of(new Amazon.ECS.Model.UpdateServiceRequest()));
+        Assert.Equal(Change.Lasting, AwsChanges.Of(new Ssm.PutParameterRequest { Name = "/quorum/a/tls/state" }));
+        Assert.Equal(Change.Lasting, AwsChanges.Of(new Amazon.ECS.Model.UpdateServiceRequest()));
     }
 
     [Theory]
     [MemberData(nameof(EachCommand))]
     public void GettingDataBack_BesideAnyUnfinishedWork_NeverWaits(string unfinished)
     {
-        Command[] rescues =
+        Command[] emergencyCommands =
         [
             new SnapshotCommand(SnapshotChecksums: false),
             new WipeSlotCommand("es-a1"),
             RestoreDataCommand.For(Quorum.Snapshots.RestoreRequest.Read(null, "books", null, null, null)),
         ];
 
-        Assert.DoesNotContain(rescues, command => UnfinishedWorkRules.HandlingOf(command.Finish, Work(unfinished)) == WorkHandling.Waits);
+        Assert.DoesNotContain(
+            emergencyCommands,
+            command => UnfinishedWorkRules.HandlingOf(command.ResumeCommand, Work(unfinished)) == WorkHandling.IsRefused);
     }
 
     [Theory]
     [MemberData(nameof(EachCommand))]
     public void Status_OfAnyUnfinishedWork_NamesItBesideEveryOtherProblem(string command)
     {
-        var symptoms = CreateSymptoms(SlotState.Stopped) with { Expiring = "in 3 days" };
+        var symptoms = CreateSymptoms(SlotState.Stopped) with { ExpiringCertificates = "in 3 days" };
 
         var problems = ProblemList.Of(symptoms, [Work(command)]);
 
@@ -144,7 +146,7 @@ public sealed class UnfinishedWorkTests
     [InlineData("Destroy")]
     public void Status_OfASlotThatTheWorkHasStopped_AdvisesOnlyThatWork(string command)
     {
-        var symptoms = CreateSymptoms(SlotState.Stopped) with { Unfinished = ["the last roll was interrupted"] };
+        var symptoms = CreateSymptoms(SlotState.Stopped) with { UnfinishedChanges = ["the last roll was interrupted"] };
 
         var steps = ProblemList.Of(symptoms, [Work(command)]).Select(problem => $"{problem.Next}").Distinct();
 
@@ -160,16 +162,16 @@ public sealed class UnfinishedWorkTests
     }
 
     private static Symptoms CreateSymptoms(SlotState firstSlotState) =>
-        new("prod", "parameters.json", [new("es-a1", firstSlotState), new("es-b1", SlotState.In), new("es-c1", SlotState.In)])
+        new("prod", "parameters.json", [new("es-a1", firstSlotState), new("es-b1", SlotState.Joined), new("es-c1", SlotState.Joined)])
         {
             BootstrappedUuid = "uuid",
-            Uuid = "uuid",
+            CurrentUuid = "uuid",
             Health = HealthStatus.Yellow,
         };
 
     private static WorkRecord Work(string command) => new(command, "ann on desk", DateTimeOffset.UnixEpoch);
 
-    private static WorkRecord AnyWork(Random random)
+    private static WorkRecord RandomWork(Random random)
     {
         var length = random.Next(4) == 0 ? random.Next(6000) : random.Next(40);
         var value = new string(random.GetItems<char>("ab{{}\"\\ü+ ", length));

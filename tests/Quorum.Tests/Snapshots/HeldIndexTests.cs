@@ -23,7 +23,7 @@ public sealed class HeldIndexTests
     [InlineData("downsample-1d-cpu-1", "cold", "migrate", true, true)]
     public void SavedStep_IsResumed_OnlyBetweenPhases(string name, string phase, string action, bool losesProgress, bool losesPolicy)
     {
-        var index = Held(name, new(phase, action, DaysAgo(2)));
+        var index = CreateHeldIndex(name, new(phase, action, DaysAgo(2)));
 
         Assert.Equal((losesProgress, losesPolicy), (index.LosesProgress, index.LosesPolicy));
     }
@@ -33,7 +33,7 @@ public sealed class HeldIndexTests
     [InlineData("shrink", 5)]
     public void Age_InTheHotPhase_CountsFromTheRolloverUntilIlmHasItsOwnDate(string action, int days)
     {
-        var index = Held("cpu-1", new("hot", action, DaysAgo(5), RolledOverAt: DaysAgo(3)));
+        var index = CreateHeldIndex("cpu-1", new("hot", action, DaysAgo(5), RolledOverAt: DaysAgo(3)));
 
         Assert.Equal($"{DaysAgo(days)}", $"{index.ResumeSettings()[IlmSettings.OriginSetting]}");
     }
@@ -43,7 +43,7 @@ public sealed class HeldIndexTests
     [InlineData("complete")]
     public void WriteIndex_OlderThanTheRetention_BeginsAgainWithoutADate(string action)
     {
-        var index = Held("cpu-1", new("hot", action, DaysAgo(40))) with { Position = SeriesPosition.WriteIndex };
+        var index = CreateHeldIndex("cpu-1", new("hot", action, DaysAgo(40))) with { Position = SeriesPosition.WriteIndex };
 
         Assert.Equal((true, false), (index.LosesProgress, index.LosesPolicy));
         Assert.Null(index.ResumeSettings()[IlmSettings.OriginSetting]);
@@ -55,12 +55,13 @@ public sealed class HeldIndexTests
     [InlineData("cpu-2027.01.02-000001", "true", false)]
     [InlineData("cpu-2027.01.01-000001", "false", false)]
     public void DateInTheName_IfIlmWillParseIt_DecidesTheAge(string name, string parsesDate, bool isExpired) =>
-        Assert.Equal(isExpired, Held(name, IlmProgress.None, ("index.lifecycle.parse_origination_date", parsesDate)).LosesPolicy);
+        Assert.Equal(
+            isExpired, CreateHeldIndex(name, IlmProgress.None, ("index.lifecycle.parse_origination_date", parsesDate)).LosesPolicy);
 
     [Fact]
     public void Skip_ThatTheTeamHadSet_Stays()
     {
-        var index = Held("cpu-1", IlmProgress.None, (LifecycleMark.Setting, $"{new LifecycleMark { KeepsSkip = true }}"));
+        var index = CreateHeldIndex("cpu-1", IlmProgress.None, (LifecycleMark.Setting, $"{new LifecycleMark { KeepsSkip = true }}"));
 
         Assert.Equal("true", $"{index.ResumeSettings()[IlmSettings.SkipSetting]}");
     }
@@ -69,11 +70,11 @@ public sealed class HeldIndexTests
     [InlineData("not base64!")]
     [InlineData("abcd")]
     public void Mark_ThatIsDamaged_StillLetsTheIndexBeJudged(string mark) =>
-        Assert.True(Held("cpu-1", new("warm", "complete", DaysAgo(40)), (LifecycleMark.Setting, mark)).LosesPolicy);
+        Assert.True(CreateHeldIndex("cpu-1", new("warm", "complete", DaysAgo(40)), (LifecycleMark.Setting, mark)).LosesPolicy);
 
     private static long DaysAgo(int days) => Now.AddDays(-days).ToUnixTimeMilliseconds();
 
-    private static HeldIndex Held(string name, IlmProgress progress, params (string, string)[] extraSettings)
+    private static HeldIndex CreateHeldIndex(string name, IlmProgress progress, params (string, string)[] extraSettings)
     {
         var settings = extraSettings.ToDictionary();
         settings[IlmSettings.PolicySetting] = "metrics";

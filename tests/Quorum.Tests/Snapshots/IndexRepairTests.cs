@@ -12,7 +12,7 @@ namespace Quorum.Tests.Snapshots;
 /// <summary>Tests the repair of the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
 public sealed class IndexRepairTests
 {
-    private const string Saved = "quorum-refill-books", Vector = """{"v":[0.25,-0.9411]}""";
+    private const string RestoredCopy = "quorum-refill-books", Vector = """{"v":[0.25,-0.9411]}""";
     private const string RemovedSetting = "index.max_result_window";
 
     private readonly RepairStore _store = new(InMemorySsm.Make().Client, "/prod", "uuid");
@@ -23,7 +23,7 @@ public sealed class IndexRepairTests
     private readonly Dictionary<string, string> _snapshotDocuments = new() { ["1"] = Vector, ["2"] = "{}" };
 
     /// <summary>The documents of shard 1 in every index other than the copy that was restored from the snapshot.</summary>
-    private readonly Dictionary<string, string> _filled = [];
+    private readonly Dictionary<string, string> _liveDocuments = [];
 
     /// <summary>Keywords that describe the fake cluster's state, such as <c>closed</c> or <c>blocked</c>.</summary>
     private HashSet<string> _stateFlags = [];
@@ -56,7 +56,7 @@ public sealed class IndexRepairTests
     {
         var refill = hasBegun ? BegunRepair("") : new("books", "nightly", [1]);
         await _store.SaveAsync(refill with { Emptied = [1] }, default);
-        _snapshots.Add(new { snapshot = new RepairWorkspace(CreateContext(), "books").ProvedSnapshot, state = "SUCCESS" });
+        _snapshots.Add(new { snapshot = new RepairWorkspace(CreateContext(), "books").VerifiedSnapshot, state = "SUCCESS" });
 
         await CreateRepair("copy").CleanUpAsync(keepsRefill, default);
 
@@ -118,18 +118,18 @@ public sealed class IndexRepairTests
     public async Task Refill_OfAShardThatClientsHaveWrittenTo_KeepsTheirDocuments()
     {
         const string newer = """{"by":"a client"}""";
-        _filled["1"] = newer;
+        _liveDocuments["1"] = newer;
 
         await CreateRepair("").PrepareAsync(Damaged() with { MissingShards = [], EmptiedShards = [1] }, default);
 
-        Assert.Equal([newer, "{}"], _filled.Values);
+        Assert.Equal([newer, "{}"], _liveDocuments.Values);
     }
 
     [Fact]
     public async Task Snapshot_WithAChecksum_ServesOnlyWhileItsDocumentsHaveIt()
     {
         var repair = CreateRepair("all-lost");
-        var recorded = SnapshotChecksums.Text(await IndexDigest.ReadAsync(CreateContext().Client, Saved, default));
+        var recorded = SnapshotChecksums.Text(await IndexDigest.ReadAsync(CreateContext().Client, RestoredCopy, default));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["books"] = recorded } };
         var index = Damaged() with { Snapshot = RestorePlanTests.NightlySnapshot with { Metadata = notes } };
         await repair.PrepareAsync(index, default);
@@ -152,7 +152,7 @@ public sealed class IndexRepairTests
     [InlineData("blocked copy closed proved", "open, allow, delete copy", null)]
     public async Task Index_ThatAnEarlierRunReplaced_IsRestoredAgainOnlyIfNobodyCouldWrite(string flags, string changes, string? warning)
     {
-        foreach (var (id, source) in _snapshotDocuments) _filled[id] = source;
+        foreach (var (id, source) in _snapshotDocuments) _liveDocuments[id] = source;
 
         await ContinueAsync(flags);
 
@@ -164,7 +164,7 @@ public sealed class IndexRepairTests
     [Fact]
     public async Task Index_ThatDiffersFromItsProvedCopy_KeepsTheCopyAndRefusesWrites()
     {
-        _filled["1"] = _filled["2"] = Vector;
+        _liveDocuments["1"] = _liveDocuments["2"] = Vector;
 
         var refused = await Assert.ThrowsAsync<StageException>(() => ContinueAsync("blocked copy"));
 
@@ -191,7 +191,7 @@ public sealed class IndexRepairTests
         if (path is [.., "_restore"]) _lastRestoreRequest = JsonNode.Parse(body);
 
         var isOfShard0 = request.RequestUri.Query.EndsWith("%3A0", StringComparison.Ordinal);
-        var documents = isOfShard0 ? [] : path[0] == Saved ? _snapshotDocuments : _filled;
+        var documents = isOfShard0 ? [] : path[0] == RestoredCopy ? _snapshotDocuments : _liveDocuments;
         var answer = (request.Method.Method, path) switch
         {
             ("GET", ["_resolve", ..]) => new { indices = Names().Select(name => new { name }) },
@@ -206,10 +206,12 @@ public sealed class IndexRepairTests
             (_, [_, "_search"]) => new { hits = new { hits = documents.Select(Hit) } },
             (_, [_, "_bulk"]) => StoreBulk(body.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
             ("PUT", ["_snapshot", _, var name]) => TakeSnapshot(name),
-            ("POST", ["_snapshot", _, "proved", _]) => Change("replace", clears: ["closed", "lost"]),
-            ("POST", ["books", "_close"]) => Change("close", sets: "closed"),
-            ("POST", ["books", "_open"]) => Change("open", clears: "closed"),
-            ("PUT", ["books", _]) => body.Contains("true") ? Change("block", sets: "blocked") : Change("allow", clears: "blocked"),
+            ("POST", ["_snapshot", _, "proved", _]) => Change("replace", flagsToClear: ["closed", "lost"]),
+            ("POST", ["books", "_close"]) => Change("close", flagToSet: "closed"),
+            ("POST", ["books", "_open"]) => Change("open", flagsToClear: "closed"),
+            ("PUT", ["books", _]) => body.Contains("true")
+                ? Change("block", flagToSet: "blocked")
+                : Change("allow", flagsToClear: "blocked"),
             ("DELETE", _) => Change(path[0] == "_snapshot" ? "delete snapshot" : "delete copy"),
             _ => new { nodes = new { a = new { name = "a" } } },
         };
@@ -234,12 +236,12 @@ public sealed class IndexRepairTests
     private IEnumerable<string> Names()
     {
         if (!HasFlag("deleted")) yield return "books";
-        if (HasFlag("copy")) yield return Saved;
+        if (HasFlag("copy")) yield return RestoredCopy;
     }
 
     private object Primary(string index, int shard)
     {
-        var isLost = HasFlag("all-lost") || (shard == 1 && HasFlag(index == Saved ? "copy-lost" : "lost"));
+        var isLost = HasFlag("all-lost") || (shard == 1 && HasFlag(index == RestoredCopy ? "copy-lost" : "lost"));
         return new { index, shard, prirep = "p", state = isLost ? "UNASSIGNED" : "STARTED" };
     }
 
@@ -248,7 +250,7 @@ public sealed class IndexRepairTests
         mappings = new { properties = new { v = new { type = HasFlag("vectors") ? "dense_vector" : "float" } } },
         settings = new Dictionary<string, object>
         {
-            [index == Saved ? RemovedSetting : "index.priority"] = "9",
+            [index == RestoredCopy ? RemovedSetting : "index.priority"] = "9",
             ["index.uuid"] = HasFlag("made-anew") ? "second" : "first",
             ["index.verified_before_close"] = HasFlag("closed"),
             ["index.blocks.write"] = HasFlag("blocked"),
@@ -264,7 +266,8 @@ public sealed class IndexRepairTests
     private object StoreBulk(string[] lines)
     {
         foreach (var pair in lines.Chunk(2))
-            _filled[$"{JsonNode.Parse(pair[0])!["index"]!["_id"]}"] = HasFlag("rounds") ? pair[1].Replace("9411", "94110006") : pair[1];
+            _liveDocuments[$"{JsonNode.Parse(pair[0])!["index"]!["_id"]}"] =
+                HasFlag("rounds") ? pair[1].Replace("9411", "94110006") : pair[1];
 
         var status = HasFlag("bulk-refused") ? 400 : HasFlag("bulk-busy") ? 429 : 201;
         return new { items = new[] { new { index = new { status } } } };
@@ -279,11 +282,11 @@ public sealed class IndexRepairTests
         return new();
     }
 
-    private object Change(string description, string sets = "", params string[] clears)
+    private object Change(string description, string flagToSet = "", params string[] flagsToClear)
     {
         _changes.Add(description);
-        _stateFlags.Add(sets);
-        _stateFlags.ExceptWith(clears);
+        _stateFlags.Add(flagToSet);
+        _stateFlags.ExceptWith(flagsToClear);
         return new();
     }
 
@@ -305,7 +308,9 @@ public sealed class IndexRepairTests
     private async Task ContinueAsync(string flags)
     {
         var repair = CreateRepair(flags);
-        await _store.SaveAsync(BegunRepair("") with { Replacement = new("proved", Saved, Saved), IsProved = HasFlag("proved") }, default);
+        await _store.SaveAsync(
+            BegunRepair("") with { Replacement = new("proved", RestoredCopy, RestoredCopy), IsProved = HasFlag("proved") },
+            default);
         await repair.ResumeAsync(default);
         await repair.FinishAsync(default);
     }

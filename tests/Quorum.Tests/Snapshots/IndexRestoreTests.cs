@@ -24,10 +24,12 @@ public sealed class IndexRestoreTests
     [InlineData("UNASSIGNED NEW_INDEX_RESTORED", "warm", "POST restore,DELETE /books,failed")]
     [InlineData("UNASSIGNED NODE_LEFT", "gone", "POST restore,failed")]
     [InlineData("STARTED NEW_INDEX_RESTORED", "gone", "POST restore,failed")]
-    public async Task RestoredIndex_ThatFindsNoNode_IsDeletedOnlyIfNoShardEverStarted(string firstPrimary, string box, string changes)
+    public async Task RestoredIndex_ThatFindsNoNode_IsDeletedOnlyIfNoShardEverStarted(
+        string firstPrimary, string requiredBox, string changes)
     {
         _shards.AddRange([$"books 0 p {firstPrimary}", "books 0 r UNASSIGNED x", "books 1 p UNASSIGNED NEW_INDEX_RESTORED"]);
-        _settings = JsonSerializer.Serialize(new { books = new { settings = new Dictionary<string, string> { [BoxSetting] = box } } });
+        _settings = JsonSerializer.Serialize(
+            new { books = new { settings = new Dictionary<string, string> { [BoxSetting] = requiredBox } } });
         var plan =
             new RestorePlan(RestoreRequest.Read(indices: "books"), RestorePlanTests.NightlySnapshot, RestorePlanTests.CreateTarget());
         var clock = new ManualClock { DelayFactor = 100 };

@@ -15,9 +15,9 @@ public sealed class RepairAdviceTests
     public void UnfinishedRestore_BesideALostShard_ComesFirstOnlyIfItRepairsIt(
         string indices, string? prefix, string firstProblem)
     {
-        var symptoms = new Symptoms("prod", "parameters.json", [new("a", SlotState.In)])
+        var symptoms = new Symptoms("prod", "parameters.json", [new("a", SlotState.Joined)])
         {
-            Uuid = "uuid",
+            CurrentUuid = "uuid",
             Health = HealthStatus.Red,
             Unassigned = [new("books", ["books[0]"], IsLost: true, "")],
         };
@@ -34,12 +34,13 @@ public sealed class RepairAdviceTests
         var command = new RestoreDataCommand("nightly", "books", null, null, null);
 
         Assert.Equal(
-            drops ? WorkHandling.Drops : WorkHandling.Leaves, UnfinishedWorkRules.HandlingOf(command.Finish, Unfinished(indices, prefix)));
+            drops ? WorkHandling.Supersedes : WorkHandling.LeavesUnfinished,
+            UnfinishedWorkRules.HandlingOf(command.ResumeCommand, Unfinished(indices, prefix)));
     }
 
     private static WorkRecord Unfinished(string indices, string? prefix)
     {
-        var finishCommand = new RestoreDataCommand(null, indices, null, prefix, null).Finish;
+        var finishCommand = new RestoreDataCommand(null, indices, null, prefix, null).ResumeCommand;
         return new(finishCommand.Target, "ann", DateTimeOffset.UnixEpoch) { Options = WorkOption.Of(finishCommand) };
     }
 }

@@ -27,8 +27,8 @@ public sealed class RepairPartsTests
     {
         var changed = Document(source, id, version) with { Routing = routing };
 
-        Assert.False(Sum(false, Document(Source)).Matches(Sum(false, changed)));
-        Assert.False(Sum(true, Document(Source)).Matches(Sum(true, changed)));
+        Assert.False(ChecksumOf(false, Document(Source)).Matches(ChecksumOf(false, changed)));
+        Assert.False(ChecksumOf(true, Document(Source)).Matches(ChecksumOf(true, changed)));
     }
 
     [Fact]
@@ -37,8 +37,8 @@ public sealed class RepairPartsTests
         var rounded = Document("""{"a":"x","v":[0.25,-0.94110006]}""");
         var other = Document("{}", "2");
 
-        Assert.True(Sum(true, Document(Source), other).Matches(Sum(true, other, rounded)));
-        Assert.False(Sum(false, Document(Source), other).Matches(Sum(false, other, rounded)));
+        Assert.True(ChecksumOf(true, Document(Source), other).Matches(ChecksumOf(true, other, rounded)));
+        Assert.False(ChecksumOf(false, Document(Source), other).Matches(ChecksumOf(false, other, rounded)));
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class RepairPartsTests
             FeatureStates = [new("security", [".security-7"])],
         };
         var lost = new Dictionary<string, int[]> { [isLost ? ".security-7" : "books"] = [0] };
-        var target = RestorePlanTests.CreateTarget() with { Lost = lost };
+        var target = RestorePlanTests.CreateTarget() with { LostShardsByIndex = lost };
         var record = new RestoreRecord("key", "old", [], null, hasState);
 
         SnapshotContent[] all = [recorded, recorded with { EndTimeInMillis = newestEnded }];
@@ -163,7 +163,7 @@ public sealed class RepairPartsTests
     private static FoundDocument Document(string source, string id = "1", long version = 100) =>
         new(id, Source: JsonSerializer.Deserialize<JsonElement>(source)) { Version = version };
 
-    private static ContentChecksum Sum(bool allowsRounding, params FoundDocument[] documents)
+    private static ContentChecksum ChecksumOf(bool allowsRounding, params FoundDocument[] documents)
     {
         var sum = new ContentChecksum(allowsRounding);
         foreach (var document in documents) sum.Add(document);

@@ -16,10 +16,10 @@ public sealed class RepairPlannerTests
          "node_allocation_decisions":[{"node_name":"b","store":{"allocation_id":"x"}}]}
         """;
 
-    private static readonly SnapshotContent Old = CreateSnapshot("nightly-1", time: 10);
-    private static readonly SnapshotContent New = CreateSnapshot("nightly-2", time: 20);
+    private static readonly SnapshotContent OldSnapshot = CreateSnapshot("nightly-1", time: 10);
+    private static readonly SnapshotContent NewSnapshot = CreateSnapshot("nightly-2", time: 20);
 
-    private SnapshotContent[] _snapshots = [Old, New];
+    private SnapshotContent[] _snapshots = [OldSnapshot, NewSnapshot];
     private RepairRecord _record = new("uuid", []);
     private RestoreSite _target = RestorePlanTests.CreateTarget("books", created: 5);
     private int[] _missingShards = [1];
@@ -34,7 +34,7 @@ public sealed class RepairPlannerTests
     {
         var partial = CreateSnapshot("nightly-3", time: 30) with { State = "PARTIAL", Failures = [new("books")] };
         var other = CreateSnapshot("hourly", time: 40) with { Indices = ["films"] };
-        _snapshots = [Old, New, partial, other, CreateSnapshot("quorum-refill-1-proved", time: 50)];
+        _snapshots = [OldSnapshot, NewSnapshot, partial, other, CreateSnapshot("quorum-refill-1-proved", time: 50)];
 
         Assert.Equal("nightly-2", (await PlanAsync()).Snapshots);
         Assert.Equal("nightly-1", (await PlanAsync("nightly-1")).Snapshots);
@@ -45,7 +45,13 @@ public sealed class RepairPlannerTests
     [InlineData("IN_PROGRESS")]
     public async Task Snapshot_ByItsBeginning_IsTheNewestThatSucceeded(string state)
     {
-        _snapshots = [Old, New, CreateSnapshot("nightly-3", time: 30) with { State = state }, CreateSnapshot("hourly-1", time: 40)];
+        _snapshots =
+        [
+            OldSnapshot,
+            NewSnapshot,
+            CreateSnapshot("nightly-3", time: 30) with { State = state },
+            CreateSnapshot("hourly-1", time: 40)
+        ];
 
         Assert.Equal("nightly-2", (await PlanAsync("nightly")).Snapshots);
     }
@@ -149,7 +155,7 @@ public sealed class RepairPlannerTests
     public async Task RefillOfARelease_ThoughANewerSnapshotHasTheHalfFilledShard_KeepsItsSnapshot()
     {
         _missingShards = [];
-        _record = _record.With(new("books", Old.Snapshot, [1]) { Emptied = [1] });
+        _record = _record.With(new("books", OldSnapshot.Snapshot, [1]) { Emptied = [1] });
 
         var plan = await PlanAsync();
 
@@ -172,7 +178,7 @@ public sealed class RepairPlannerTests
     public async Task Record_OfAnIndexThatIsCompleteAgainOrDeleted_IsClosedAndNothingIsReplaced(bool lacksAShard, string abandoned)
     {
         _missingShards = lacksAShard ? [1] : [];
-        _record = _record.With(new("books", Old.Snapshot, [1])).With(new("films", Old.Snapshot, [1]) { Emptied = [1] });
+        _record = _record.With(new("books", OldSnapshot.Snapshot, [1])).With(new("films", OldSnapshot.Snapshot, [1]) { Emptied = [1] });
 
         var plan = await PlanAsync();
 
@@ -189,8 +195,8 @@ public sealed class RepairPlannerTests
         string settings, bool isProved, string expected)
     {
         _settings = settings;
-        _target = _target with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
-        _record = _record.With(new("books", Old.Snapshot, [1])
+        _target = _target with { LostShardsByIndex = new Dictionary<string, int[]> { ["books"] = [1] } };
+        _record = _record.With(new("books", OldSnapshot.Snapshot, [1])
         {
             Before = new(null, null, false, false),
             Replacement = new("proved", "copy", "copy"),
@@ -199,17 +205,17 @@ public sealed class RepairPlannerTests
 
         var plan = await PlanAsync();
 
-        Assert.Equal(expected == "again" ? New.Snapshot : Old.Snapshot, plan.Snapshots);
-        Assert.Equal(expected == "again", plan.Replaced.Count == 0);
+        Assert.Equal(expected == "again" ? NewSnapshot.Snapshot : OldSnapshot.Snapshot, plan.Snapshots);
+        Assert.Equal(expected == "again", plan.RepairsToFinish.Count == 0);
     }
 
     [Fact]
     public async Task Record_OfAnIndexThatIsStillBeingRestored_IsContinuedThoughItsBlockWasLifted()
     {
         _settings = """{"index.history.uuid":"new"}""";
-        _record = _record.With(new("books", Old.Snapshot, [1]) { Replacement = new("proved", "copy", "copy") });
+        _record = _record.With(new("books", OldSnapshot.Snapshot, [1]) { Replacement = new("proved", "copy", "copy") });
 
-        Assert.Single((await PlanAsync()).Replaced);
+        Assert.Single((await PlanAsync()).RepairsToFinish);
     }
 
     [Theory]
@@ -220,8 +226,8 @@ public sealed class RepairPlannerTests
     public void Request_ForLostAndMissingIndices_IsSplit(string indices, string repaired, string? rest)
     {
         string[] lost = ["books", ".ds-logs-2027.01.31-000001", ".ds-logs-app-2027.01.31-000001"];
-        var target = _target with { Lost = lost.ToDictionary(name => name, _ => _missingShards) };
-        SnapshotContent[] snapshots = [New with { Indices = ["books", "bikes", "films"] }];
+        var target = _target with { LostShardsByIndex = lost.ToDictionary(name => name, _ => _missingShards) };
+        SnapshotContent[] snapshots = [NewSnapshot with { Indices = ["books", "bikes", "films"] }];
 
         var requested = RequestedIndices.Split(RestoreRequest.Read(indices: indices), target, _record, snapshots);
 
@@ -233,7 +239,7 @@ public sealed class RepairPlannerTests
     public void Request_OfWhichOneIndexIsRepairedAlready_ContinuesWithTheOthers()
     {
         var lost = new Dictionary<string, int[]> { ["books"] = [1] };
-        var target = RestorePlanTests.CreateTarget("books films", created: 5) with { Lost = lost };
+        var target = RestorePlanTests.CreateTarget("books films", created: 5) with { LostShardsByIndex = lost };
 
         var requested = RequestedIndices.Split(RestoreRequest.Read(indices: "films+books"), target, _record, _snapshots);
 
@@ -246,7 +252,7 @@ public sealed class RepairPlannerTests
     public void Request_WithAnOpenRecord_WaitsForWhatThatRestores()
     {
         var target = RestorePlanTests.CreateTarget("books films", created: 5);
-        var openRecord = new RestoreRecord("key", New.Snapshot, [], null) { Indices = ["films"] };
+        var openRecord = new RestoreRecord("key", NewSnapshot.Snapshot, [], null) { Indices = ["films"] };
 
         var requested = RequestedIndices.Split(RestoreRequest.Read(indices: "*"), target, _record, _snapshots, openRecord, true);
 
@@ -256,10 +262,10 @@ public sealed class RepairPlannerTests
     [Fact]
     public void Pattern_BesideALostIndex_MeansWhatTheNamedSnapshotHas()
     {
-        var target = _target with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
-        SnapshotContent[] snapshots = [Old with { Indices = ["books", "films"] }, New];
+        var target = _target with { LostShardsByIndex = new Dictionary<string, int[]> { ["books"] = [1] } };
+        SnapshotContent[] snapshots = [OldSnapshot with { Indices = ["books", "films"] }, NewSnapshot];
 
-        var requested = RequestedIndices.Split(RestoreRequest.Read(Old.Snapshot, "*"), target, _record, snapshots);
+        var requested = RequestedIndices.Split(RestoreRequest.Read(OldSnapshot.Snapshot, "*"), target, _record, snapshots);
 
         Assert.Equal(["films"], requested.RemainingRequest!.Indices);
     }

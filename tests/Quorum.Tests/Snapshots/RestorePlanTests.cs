@@ -98,7 +98,7 @@ public sealed class RestorePlanTests
     public void Resumed_IndexThatHasLostAShardOrAnAliasOfItsName_IsNotTakenForTheRestoredOne()
     {
         var request = RestoreRequest.Read(indices: "books");
-        var damaged = CreateTarget("books") with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        var damaged = CreateTarget("books") with { LostShardsByIndex = new Dictionary<string, int[]> { ["books"] = [1] } };
         var alias = CreateTarget("books") with { Indices = CreateTarget().Indices };
         Assert.Throws<StageException>(() => new RestorePlan(request, NightlySnapshot, damaged, resumes: true));
         Assert.Throws<StageException>(() => new RestorePlan(request, NightlySnapshot, alias, resumes: true));

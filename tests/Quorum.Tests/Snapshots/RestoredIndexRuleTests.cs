@@ -54,9 +54,9 @@ public sealed class RestoredIndexRuleTests
     [InlineData(".internal.alerts-default-000001", ".alerts-default", ".internal.alerts-default-000002", true)]
     [InlineData("tenant-1", "t2", "tenant-2", false)]
     [InlineData("shop-books", "shop-orders", "shop-orders-v2", false)]
-    public void Alias_OnAnotherGeneration_HasMovedOn(string index, string alias, string holder, bool hasMoved)
+    public void Alias_OnAnotherGeneration_HasMovedOn(string index, string alias, string currentIndex, bool hasMoved)
     {
-        var current = new Dictionary<string, string[]> { [alias] = [holder] };
+        var current = new Dictionary<string, string[]> { [alias] = [currentIndex] };
         var rule = new AliasRule(current, new HashSet<string> { index });
         Assert.Equal(hasMoved, rule.AliasesMovedFrom(index) is not []);
     }
@@ -85,9 +85,9 @@ public sealed class RestoredIndexRuleTests
     {
         DrillSubject[] subjects =
         [
-            new("written", "logs", IsAppendedTo: true, 900), new("rolled", "logs", IsAppendedTo: false, 20),
-            new("huge", null, IsAppendedTo: false, 9_000_000), new("large", null, IsAppendedTo: false, 300_000),
-            new("empty", null, IsAppendedTo: false, 0),
+            new("written", "logs", IsWriteIndex: true, 900), new("rolled", "logs", IsWriteIndex: false, 20),
+            new("huge", null, IsWriteIndex: false, 9_000_000), new("large", null, IsWriteIndex: false, 300_000),
+            new("empty", null, IsWriteIndex: false, 0),
         ];
         var best = DrillChoice.BestFirst(subjects).DistinctBy(subject => subject.Stream is null);
         Assert.Equal(["large", "rolled"], best.Select(subject => subject.Index));

@@ -24,20 +24,20 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void FullRestore_AfterAnyHistory_ComesFromASnapshotThatLacksNothingOfTheLastOwnOne() => Check(history =>
     {
-        var lastOwnSnapshot = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
-        if (lastOwnSnapshot is null) throw new NoCaseException();
+        var lastOwnSnapshot = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.CompleteIndices.Count > 0);
+        if (lastOwnSnapshot is null) throw new NotApplicableException();
 
         var chosen = history.Find(SnapshotChoice.For(history.All, RestoreRequest.Read(), Version).Parts.Single());
         Assert.True(chosen.Kind is Kind.Nightly or Kind.Manual or Kind.TeamsWhole or Kind.TeamsPartWithState);
         Assert.True(chosen.Content.Started >= lastOwnSnapshot.Content.Started);
-        Assert.Superset(lastOwnSnapshot.Holds, chosen.Holds);
+        Assert.Superset(lastOwnSnapshot.CompleteIndices, chosen.CompleteIndices);
     });
 
     [Fact]
     public void NamedIndices_AfterAnyHistory_EachComeFromTheNewestSnapshotThatHoldsThem() => Check(history =>
     {
         var expected = Names.ToDictionary(name => name, history.NewestWith);
-        if (expected.Values.All(each => each is null)) throw new NoCaseException();
+        if (expected.Values.All(each => each is null)) throw new NotApplicableException();
 
         var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: string.Join('+', Names)), Version);
         foreach (var name in Names)
@@ -54,31 +54,31 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Pattern_AfterAnyHistory_MeansAtLeastTheLastCompleteSnapshot() => Check(history =>
     {
-        var lastOwnSnapshot = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
-        if (lastOwnSnapshot is null) throw new NoCaseException();
+        var lastOwnSnapshot = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.CompleteIndices.Count > 0);
+        if (lastOwnSnapshot is null) throw new NotApplicableException();
 
         var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: "*"), Version);
-        Assert.Superset(lastOwnSnapshot.Holds, choice.Parts.SelectMany(part => part.Request.Indices).ToHashSet());
+        Assert.Superset(lastOwnSnapshot.CompleteIndices, choice.Parts.SelectMany(part => part.Request.Indices).ToHashSet());
     });
 
     [Fact]
     public void Age_AfterAnyHistory_IsThatOfASnapshotWithEverything() => Check(history =>
     {
-        var newest = FullSnapshots.Newest(history.Snapshots.Select(each => each.Info), history.Live.Select(IndexOf));
+        var newest = FullSnapshots.Newest(history.Snapshots.Select(each => each.Info), history.LiveIndices.Select(IndexOf));
 
         var expected = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot || HasAllLiveIndices(each));
         Assert.Equal(expected?.Content.Snapshot, newest?.Snapshot);
 
         bool HasAllLiveIndices(TakenSnapshot each) =>
             each.Kind is Kind.TeamsWhole or Kind.TeamsPartWithState
-            && each.Holds.Count > 0
-            && each.Holds.IsSupersetOf(history.Live);
+            && each.CompleteIndices.Count > 0
+            && each.CompleteIndices.IsSupersetOf(history.LiveIndices);
     });
 
     [Fact]
     public void FullRestore_WithOnlyPartsAndAnEmptyFirstSnapshot_IsRefusedWithTheNextStep()
     {
-        SnapshotContent[] all = [Take(Kind.Manual, 1, []).Content, Take(Kind.TeamsPart, 2, ["orders"]).Content];
+        SnapshotContent[] all = [TakeSnapshot(Kind.Manual, 1, []).Content, TakeSnapshot(Kind.TeamsPart, 2, ["orders"]).Content];
 
         var refused = Assert.Throws<StageException>(() => SnapshotChoice.For(all, RestoreRequest.Read(), Version));
 
@@ -89,7 +89,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void FullRestore_FromAPartThatIsNamed_ReportsIt()
     {
-        var part = Take(Kind.TeamsPart, 2, ["orders"]).Content;
+        var part = TakeSnapshot(Kind.TeamsPart, 2, ["orders"]).Content;
         var choice = SnapshotChoice.For([part], RestoreRequest.Read(part.Snapshot), Version);
         Assert.Contains("may lack some of the cluster's indices", Assert.Single(choice.Lines));
     }
@@ -98,7 +98,7 @@ public sealed class SnapshotChoiceTests
     public void Features_BesideAnIndexOfANewerPart_ComeFirstAndFromTheirOwnSnapshot()
     {
         SnapshotContent[] all =
-            [Take(Kind.Nightly, 1, ["orders"]).Content, Take(Kind.TeamsPart, 2, ["orders"]).Content];
+            [TakeSnapshot(Kind.Nightly, 1, ["orders"]).Content, TakeSnapshot(Kind.TeamsPart, 2, ["orders"]).Content];
         var request = RestoreRequest.Read(indices: "orders", features: "global-state");
 
         var parts = SnapshotChoice.For(all, request, Version).Parts;
@@ -155,7 +155,7 @@ public sealed class SnapshotChoiceTests
 
     [Fact]
     public void Age_OfAClusterWithoutData_IsNotThatOfASnapshotOfNothing() =>
-        Assert.Null(FullSnapshots.Newest([Take(Kind.Empty, 1, []).Info], []));
+        Assert.Null(FullSnapshots.Newest([TakeSnapshot(Kind.Empty, 1, []).Info], []));
 
     [Fact]
     public void Snapshot_NamedInFull_IsTakenThoughANewerOneBeginsWithThatName()
@@ -181,7 +181,8 @@ public sealed class SnapshotChoiceTests
     [
         .. history.Split(", ")
             .Select(each => each.Split(' ', '+'))
-            .Select(words => Take(Enum.Parse<Kind>(words[0]), int.Parse(words[1], CultureInfo.InvariantCulture), words[2..]).Content),
+            .Select(words =>
+                TakeSnapshot(Enum.Parse<Kind>(words[0]), int.Parse(words[1], CultureInfo.InvariantCulture), words[2..]).Content),
     ];
 
     private static void Check(Action<History> property)
@@ -189,33 +190,33 @@ public sealed class SnapshotChoiceTests
         var cases = 0;
         for (var seed = 0; seed < Seeds; seed++)
         {
-            var history = Run(new Random(seed));
+            var history = RandomHistory(new Random(seed));
             var failure = Record.Exception(() => property(history));
-            if (failure is NoCaseException) continue;
+            if (failure is NotApplicableException) continue;
 
             cases++;
-            var description = history.Snapshots.Select(each => $"{each.Kind} [{string.Join(' ', each.Holds)}]");
+            var description = history.Snapshots.Select(each => $"{each.Kind} [{string.Join(' ', each.CompleteIndices)}]");
             Assert.True(failure is null, $"seed {seed}: {string.Join(", ", description)}\n{failure}");
         }
         Assert.True(cases > Seeds / 2, $"the property applied to only {cases} of {Seeds} histories");
     }
 
-    private static History Run(Random random)
+    private static History RandomHistory(Random random)
     {
         var history = new History([], ["orders"]);
         for (var hour = 1; hour <= 8; hour++)
         {
             var name = Names[random.Next(Names.Length)];
-            if (!history.Live.Add(name) && random.Next(3) == 0) history.Live.Remove(name);
+            if (!history.LiveIndices.Add(name) && random.Next(3) == 0) history.LiveIndices.Remove(name);
 
             var kind = random.GetItems(Enum.GetValues<Kind>(), 1)[0];
-            history.Snapshots.Add(Take(kind, hour * 5, [.. history.Live.Order(StringComparer.Ordinal)]));
+            history.Snapshots.Add(TakeSnapshot(kind, hour * 5, [.. history.LiveIndices.Order(StringComparer.Ordinal)]));
         }
 
         return history;
     }
 
-    private static TakenSnapshot Take(Kind kind, int hour, string[] live)
+    private static TakenSnapshot TakeSnapshot(Kind kind, int hour, string[] live)
     {
         var stamp = string.Create(CultureInfo.InvariantCulture, $"20270131-{hour:000000}-000");
         string[] completeIndices = kind switch
@@ -255,8 +256,8 @@ public sealed class SnapshotChoiceTests
 
     private static string IndexOf(string name) => name == Stream ? Backing : name;
 
-    /// <param name="Holds">The indices and data streams for which the snapshot has every shard.</param>
-    private sealed record TakenSnapshot(Kind Kind, SnapshotContent Content, HashSet<string> Holds)
+    /// <param name="CompleteIndices">The indices and data streams for which the snapshot has every shard.</param>
+    private sealed record TakenSnapshot(Kind Kind, SnapshotContent Content, HashSet<string> CompleteIndices)
     {
         public bool IsOwnFullSnapshot => Kind is Kind.Nightly or Kind.Manual;
 
@@ -268,7 +269,7 @@ public sealed class SnapshotChoiceTests
         };
     }
 
-    private sealed record History(List<TakenSnapshot> Snapshots, HashSet<string> Live)
+    private sealed record History(List<TakenSnapshot> Snapshots, HashSet<string> LiveIndices)
     {
         public List<SnapshotContent> All => [.. Snapshots.Select(each => each.Content)];
 
@@ -279,12 +280,12 @@ public sealed class SnapshotChoiceTests
         /// </summary>
         public string? NewestWith(string name)
         {
-            var holders = Snapshots.FindAll(each => each.Holds.Contains(name));
+            var holders = Snapshots.FindAll(each => each.CompleteIndices.Contains(name));
             var regular = holders.FindLast(each => each.Kind is not (Kind.Drill or Kind.Undo));
             return (regular ?? holders.LastOrDefault())?.Content.Snapshot;
         }
     }
 
     /// <summary>Signals that the property does not apply to the generated history.</summary>
-    private sealed class NoCaseException : Exception;
+    private sealed class NotApplicableException : Exception;
 }

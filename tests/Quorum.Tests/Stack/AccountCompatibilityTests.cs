@@ -21,8 +21,8 @@ public sealed class AccountCompatibilityTests
     private const string Account = "000000000000", Key = $"arn:aws:kms:us-east-1:{Account}:key/company";
     private const string AutoScalingRole =
         $"arn:aws:iam::{Account}:role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling";
-    private const string Network = "vpcId=vpc-0aaaaaaa;subnetIds=subnet-0aaaaaa1,subnet-0aaaaaa2,subnet-0aaaaaa3";
-    private const string AllOptions = $"{Network};kmsKey={Key};amiId=ami-0c0ffee0";
+    private const string NetworkOptions = "vpcId=vpc-0aaaaaaa;subnetIds=subnet-0aaaaaa1,subnet-0aaaaaa2,subnet-0aaaaaa3";
+    private const string AllOptions = $"{NetworkOptions};kmsKey={Key};amiId=ami-0c0ffee0";
 
     private readonly Vpc _vpc = new() { VpcId = "vpc-0aaaaaaa", OwnerId = Account, CidrBlock = "10.7.0.0/16", DhcpOptionsId = "dopt-1" };
     private readonly List<Image> _images = [];
@@ -37,20 +37,20 @@ public sealed class AccountCompatibilityTests
     {
         _dnsServers = servers;
 
-        Assert.Matches(isRefused ? @"(?s)\(10.1.1.1\).*forward .*\.internal.*--allow own-dns" : "^$", await RefusalAsync(Network));
-        Assert.Empty(await RefusalAsync($"{Network};allow=own-dns"));
+        Assert.Matches(isRefused ? @"(?s)\(10.1.1.1\).*forward .*\.internal.*--allow own-dns" : "^$", await RefusalAsync(NetworkOptions));
+        Assert.Empty(await RefusalAsync($"{NetworkOptions};allow=own-dns"));
     }
 
     [Theory]
     [InlineData($"arn:aws:iam::{Account}:root", "(?s)cannot be used by Auto Scaling.*cannot be used by CloudWatch Logs", false)]
     [InlineData(AutoScalingRole, "(?s)^[^.]*cannot be used by CloudWatch Logs.*cannot be used by the cluster's roles", false)]
     [InlineData("*", "^$", true)]
-    public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, string expectedRefusal, bool fitsAsTheDefault)
+    public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, string expectedRefusal, bool worksAsDefaultKey)
     {
         (_policy, _defaultKey) = (PolicyFor(principal), Key);
 
         Assert.Matches(expectedRefusal, await RefusalAsync($"kmsKey={Key}"));
-        Assert.Matches(fitsAsTheDefault ? "^$" : $"set \"kmsKey\": \"{Key}\"", await RefusalAsync(""));
+        Assert.Matches(worksAsDefaultKey ? "^$" : $"set \"kmsKey\": \"{Key}\"", await RefusalAsync(""));
     }
 
     [Fact]

@@ -7,12 +7,12 @@ namespace Quorum.Tests.Status;
 
 public sealed class DiagnosisTests
 {
-    private const string Refused = "1 of 4 nodes failed: security_exception: no role";
+    private const string SecurityError = "1 of 4 nodes failed: security_exception: no role";
 
-    private static readonly SlotSymptoms Starting = new("", SlotState.Starting), Member = new("", SlotState.In);
-    private static readonly SlotSymptoms Empty = Starting with { IsEmpty = true },
+    private static readonly SlotSymptoms Starting = new("", SlotState.Starting), Member = new("", SlotState.Joined);
+    private static readonly SlotSymptoms Empty = Starting with { HasNeverJoined = true },
         ForeignNode = Starting with { DataClusterUuid = "theirs" };
-    private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), DiskFull = Member with { IsFull = true };
+    private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), DiskFull = Member with { IsDiskFull = true };
     private static readonly UnassignedShards Lost = new("books", ["books[0]", "books[2]"], IsLost: true, "no copy");
     private static readonly UnassignedShards Security = new(".security-7", [".security-7[0]"], IsLost: true, "no copy");
 
@@ -37,8 +37,8 @@ public sealed class DiagnosisTests
         ["own volume"] = (With(Starting with { DataClusterUuid = "ours" }), @"^starting \| a still starting.*Status$"),
         ["no instance"] = (With(new SlotSymptoms("", SlotState.WithoutInstance), Starting), @"^no-instance \| no instance for a:"),
         ["crash"] = (With(Starting, new("", SlotState.Failing) { Cause = "bad" }), @"^not-starting \| b does not start: bad .*Deploy$"),
-        ["outside"] = (With(new SlotSymptoms("", SlotState.Outside) { Cause = "TLS" }), "^not-joined .*: TLS .*--logs-of a$"),
-        ["unreachable"] = (Unreachable(new SlotSymptoms("", SlotState.Outside)), "^no-master .*: nobody answers .*Logs"),
+        ["outside"] = (With(new SlotSymptoms("", SlotState.NotJoined) { Cause = "TLS" }), "^not-joined .*: TLS .*--logs-of a$"),
+        ["unreachable"] = (Unreachable(new SlotSymptoms("", SlotState.NotJoined)), "^no-master .*: nobody answers .*Logs"),
         ["lost"] = (
             Red(With(Member, Member with { IsYoungest = true }), Lost, Lost with { Index = "notes" }, new("x", [], false, "")),
             @"^shards-lost! \| books\[0\], books\[2\].*b started last.*RestoreData --restore-indices books\+notes$"),
@@ -47,17 +47,19 @@ public sealed class DiagnosisTests
             @"none has a current copy \(b has an outdated copy.*only detached.*--restore-indices books$"),
         ["half mended"] = (With() with { UnfinishedRepairs = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
         ["security lost"] = (Red(With(), Lost, Security), "^security-lost! .*RestoreData --restore-features security$"),
-        ["security lost, seen without the rescue login"] = (Partly(Refused, members: 4), "^security-lost! "),
-        ["security away with a slot"] = (Partly(Refused, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),
+        ["security lost, seen without the rescue login"] = (PartialNodeList(SecurityError, members: 4), "^security-lost! "),
+        ["security away with a slot"] =
+            (PartialNodeList(SecurityError, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),
         ["a node does not answer"] =
-            (Unreachable(Empty, Empty) with { Partial = "1 of 4 nodes failed" }, "^partial-answer .*1 of 4.*Status$"),
+            (Unreachable(Empty, Empty) with { WhyNodeListPartial = "1 of 4 nodes failed" }, "^partial-answer .*1 of 4.*Status$"),
         ["feature lost"] = (Red(With(), Lost with { Feature = "kibana" }), "^shards-lost! .*RestoreData --restore-features kibana$"),
         ["feature and index lost"] = (Red(With(), Security with { Index = ".k", Feature = "kibana" }, Lost), "--restore-indices books$"),
         ["rotation waits"] = (With() with { Rotation = RotationStep.Trust }, "^rotating .*restart the applications.*--clients-restarted$"),
         ["rotation's end"] = (
-            With() with { Rotation = RotationStep.Distrust, WithPreviousCa = ["a"] },
+            With() with { Rotation = RotationStep.Distrust, NodesWithPreviousCa = ["a"] },
             "^rotating .*to finish the rotation, run .*RotateSecrets$"),
-        ["former CA"] = (With() with { WithPreviousCa = ["a", "b"] }, @"^former-ca \| a previous CA is still trusted by a, b:.*Deploy"),
+        ["former CA"] =
+            (With() with { NodesWithPreviousCa = ["a", "b"] }, @"^former-ca \| a previous CA is still trusted by a, b:.*Deploy"),
         ["not lost while a slot starts"] = (Red(With(Starting), Lost), "^starting "),
         ["refused copy"] = (Red(With(), Lost with { IsLost = false, Why = "a filter" }), "^unassigned .*: a filter "),
         ["too many replicas"] = (Red(With(), Lost with { IsLost = false, MaxCopies = 2 }), "^unassigned .*number_of_replicas.:1}"),
@@ -65,16 +67,19 @@ public sealed class DiagnosisTests
         ["no more retries"] = (Red(With(), Lost with { IsLost = false, HasExhaustedRetries = true }), "^unassigned .*Curl .*retry_failed"),
         ["recovering"] = (Red(With()), "^recovering "),
         ["flood"] = (
-            With(DiskFull) with { ReadOnly = ["books"] },
+            With(DiskFull) with { ReadOnlyIndices = ["books"] },
             "^disk-full! . these indices are read-only.*books.*VolumeSize to 40 in f, .*ProvisionInfra$"),
         ["full group"] =
-            (With(DiskFull with { SizeSetting = "hot" }, DiskFull with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
-        ["full laptop"] = (With(DiskFull with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
-        ["growing"] = (With(DiskFull with { IsGrowing = true }), "^disk-growing .*Status$"),
-        ["interrupted"] = (Red(With()) with { Unfinished = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
-        ["certificate"] = (With() with { Expiring = "soon" }, "^certificate .*soon.*Deploy$"),
+            (With(DiskFull with { SizingGroup = "hot" }, DiskFull with { IsResizePending = true }),
+                "^disk-full! .*nearly.*the group hot to 40"),
+        ["full laptop"] =
+            (With(DiskFull with { UsesLocalFolder = true, IsResizePending = true }), "^disk-full! .*free some space on this machine"),
+        ["growing"] = (With(DiskFull with { IsResizePending = true }), "^disk-growing .*Status$"),
+        ["interrupted"] = (Red(With()) with { UnfinishedChanges = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
+        ["certificate"] = (With() with { ExpiringCertificates = "soon" }, "^certificate .*soon.*Deploy$"),
         ["expired by its date"] =
-            (Unreachable() with { Expired = ("it expired on 2027-12-01", "renew it") }, "^certificate-expired! .*12-01.*renew it$"),
+            (Unreachable() with { ExpiredCertificates = ("it expired on 2027-12-01", "renew it") },
+                "^certificate-expired! .*12-01.*renew it$"),
         ["expired, says the bastion"] =
             (Unreachable() with { WhyUnreachable = "certificate has expired" }, "^certificate-expired! .*RenewCertificates$"),
     };
@@ -109,13 +114,13 @@ public sealed class DiagnosisTests
         .. "abcd".Select((name, position) =>
             (slots.ElementAtOrDefault(position) ?? Member) with { Name = $"{name}", IsMasterEligible = position < 3, VolumeSize = 20 }),
     ])
-    { BootstrappedUuid = "ours", Uuid = "ours", Health = HealthStatus.Green };
+    { BootstrappedUuid = "ours", CurrentUuid = "ours", Health = HealthStatus.Green };
 
     private static Symptoms Unreachable(params SlotSymptoms[] slots) =>
-        With(slots) with { Uuid = null, WhyUnreachable = "nobody answers", Health = HealthStatus.Unavailable };
+        With(slots) with { CurrentUuid = null, WhyUnreachable = "nobody answers", Health = HealthStatus.Unavailable };
 
-    private static Symptoms Partly(string failure, int members) =>
-        Red(Unreachable(Starting, Starting, Starting, Starting), Security) with { Partial = failure, Members = members };
+    private static Symptoms PartialNodeList(string failure, int members) =>
+        Red(Unreachable(Starting, Starting, Starting, Starting), Security) with { WhyNodeListPartial = failure, MemberCount = members };
 
     private static Symptoms Red(Symptoms symptoms, params UnassignedShards[] shards) =>
         symptoms with { Health = HealthStatus.Red, Unassigned = shards };

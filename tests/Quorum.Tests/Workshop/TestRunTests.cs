@@ -27,7 +27,7 @@ public sealed class TestRunTests
         var random = new Random(1);
         for (var count = 1; count <= 12; count++)
         {
-            var tests = Enumerable.Range(0, random.Next(60)).Select(Generated).ToArray();
+            var tests = Enumerable.Range(0, random.Next(60)).Select(RandomTest).ToArray();
 
             var parts = Enumerable.Range(1, count).Select(number => new TestPart(number, count).Of(Shuffled(tests), test => test)).ToList();
 
@@ -38,7 +38,7 @@ public sealed class TestRunTests
             Assert.InRange(loads.Max() - loads.Min(), 0, heaviest);
         }
 
-        TestCase Generated(int id) => new($"{id}", $"A.{id}", "A", new()
+        TestCase RandomTest(int id) => new($"{id}", $"A.{id}", "A", new()
         {
             ["Weight"] = [$"{random.Next(1, 9)}"],
             ["Fixture"] = random.Next(3) == 0 ? [$"shared {random.Next(4)}"] : [],

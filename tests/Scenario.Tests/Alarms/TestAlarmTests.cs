@@ -28,7 +28,7 @@ public sealed class TestAlarmTests : LabScenario
         await new ProvisionInfraCommand().RunOnAsync(administrator);
         var settings = administrator.Settings;
         var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
-        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = role } };
+        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = role } };
 
         await ConfirmAsync(Ann);
         Assert.Contains($"alarm-mails: {Bob} has not confirmed", await FailureAsync(new VerifyCommand().RunOnAsync(workflow)));
@@ -41,8 +41,9 @@ public sealed class TestAlarmTests : LabScenario
         Assert.Equal((2, 1), (AlarmMailCount(Ann), AlarmMailCount(Bob)));
         await Lab.UntilAlarmAsync("test", "OK");
 
-        var silenced = new JsonObject { ["AlarmName"] = "quorum-test/red", ["StateValue"] = "OK", ["StateReason"] = "none" };
-        await Assert.ThrowsAsync<RefusedPortException>(() => CloudWatchCall.SendAsync(workflow.Aws, "SetAlarmState", silenced, default));
+        var setToOkRequest = new JsonObject { ["AlarmName"] = "quorum-test/red", ["StateValue"] = "OK", ["StateReason"] = "none" };
+        await Assert.ThrowsAsync<RefusedPortException>(
+            () => CloudWatchCall.SendAsync(workflow.Aws, "SetAlarmState", setToOkRequest, default));
     }
 
     /// <summary>

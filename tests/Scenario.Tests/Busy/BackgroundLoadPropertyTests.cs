@@ -39,16 +39,16 @@ public sealed class BackgroundLoadPropertyTests
     {
         await using var lab = await Lab.OpenAsync(situation.Shape.With(("SlotsPerZone", $"{slotsPerZone}")));
         await situation.SetUp(lab);
-        lab.Begin(TimeSpan.FromHours(12));
+        lab.BeginScenario(TimeSpan.FromHours(12));
         await using var load = SituationsWithoutLoad.Contains(situation.Name)
             ? BackgroundLoad.NetworkLimitsOnly(lab)
             : await BackgroundLoad.BeginAsync(lab, SampleSeed.Value);
 
         var last = await new ShortJobs(lab, SampleSeed.Value).FinishAsync(situation.Command);
 
-        Assert.DoesNotContain("WITHOUT A WRITE PROOF", lab.Printed);
+        Assert.DoesNotContain("WITHOUT A WRITE PROOF", lab.Transcript);
         Assert.DoesNotContain("is still not finished", last.Output);
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{situation.Name}: {lab.Conditions.ThrottledCount} calls throttled; {string.Join(", ", load.Events)}");
+            $"{situation.Name}: {lab.Conditions.ThrottledCount} calls throttled; {string.Join(", ", load.EventCounts)}");
     }
 }

@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.Busy;
 /// <summary>Tests that a command's requests and responses do not grow with the number of unrelated indices and snapshots.</summary>
 public sealed class LargeClusterTests
 {
-    private const int MaxOutputLines = 100, HourlyFor16Days = 384;
+    private const int MaxOutputLines = 100, SnapshotCount = 384;
     private const long Megabyte = 1_000_000;
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class LargeClusterTests
     public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledAndDrilled(int slotsPerZone, int indices)
     {
         await using var lab = await OpenAsync(slotsPerZone);
-        await FillAsync(lab, indices, HourlyFor16Days);
+        await FillAsync(lab, indices, SnapshotCount);
         await using var load = BackgroundLoad.NetworkLimitsOnly(lab);
 
         await RecordRequestsAsync(lab, "Deploy");
@@ -98,7 +98,7 @@ public sealed class LargeClusterTests
     private static async Task<Lab> OpenAsync(int slotsPerZone)
     {
         var lab = await Lab.OpenAsync(Shape.WithBooks.With(("NodeGroups", $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""")));
-        lab.Begin(TimeSpan.FromHours(12));
+        lab.BeginScenario(TimeSpan.FromHours(12));
         return lab;
     }
 
@@ -115,9 +115,9 @@ public sealed class LargeClusterTests
         await RecordRequestsAsync(lab, "RestoreData --restore-indices logs-*");
 
         // Ignore progress lines. The lab prints each update, but a terminal overwrites the previous one.
-        var lines = lab.Printed.Split('\n').Where(line => !line.Contains("verification: ") && !line.Contains(" started")).ToList();
+        var lines = lab.Transcript.Split('\n').Where(line => !line.Contains("verification: ") && !line.Contains(" started")).ToList();
         Assert.True(lines.Count <= MaxOutputLines, string.Join('\n', lines.Take(2 * MaxOutputLines)));
-        Assert.Contains($"{indices} indices counted only", lab.Printed.ReplaceLineEndings(" "));
+        Assert.Contains($"{indices} indices counted only", lab.Transcript.ReplaceLineEndings(" "));
     }
 
     private static async Task<List<RecordedExchange>> RecordRequestsAsync(Lab lab, string command)

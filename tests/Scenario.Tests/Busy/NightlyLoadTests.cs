@@ -39,9 +39,9 @@ public sealed class NightlyLoadTests : LabScenario
     [Theory]
     [InlineData(true, "5 documents, the same checksum")]
     [InlineData(false, "books could not be compared")]
-    public async Task Drill_WhoseIndexIsWrittenToAllTheTime_ProvesAnotherOrWarns(bool hasAnother, string expectedText)
+    public async Task Drill_WhoseIndexIsWrittenToAllTheTime_ProvesAnotherOrWarns(bool hasOtherIndex, string expectedText)
     {
-        if (hasAnother) await Lab.FillAsync(SmallIndex, documents: 5, replicas: 1);
+        if (hasOtherIndex) await Lab.FillAsync(SmallIndex, documents: 5, replicas: 1);
         await Lab.MustAsync("Snapshot");
         var client = await Lab.ClientAsync();
 

@@ -29,7 +29,7 @@ public sealed class ParallelReadTests : LabScenario
     [FromNothing]
     public void Collections_ThatTheReadsOfAClusterShare_AreConcurrentOrKnownToBeSafe()
     {
-        string[] locked =
+        string[] guardedByLock =
         [
             "AwsClients._created", "BastionLookup._silent", "ClusterConnections._sharedInvokers", "SessionTunnels._tunnelsByHost",
             "SessionTunnels._startedTunnels",
@@ -40,7 +40,7 @@ public sealed class ParallelReadTests : LabScenario
 
         var nonConcurrent = UnsafeCollectionsIn(typeof(ProvisionedCluster), seen: []);
 
-        var unknown = nonConcurrent.Except([.. locked, .. replacedButNeverChanged, .. notUsedByReads]).ToList();
+        var unknown = nonConcurrent.Except([.. guardedByLock, .. replacedButNeverChanged, .. notUsedByReads]).ToList();
         Assert.True(unknown is [], $"Make these thread-safe:\n{string.Join('\n', unknown)}");
     }
 

@@ -38,7 +38,7 @@ public sealed class SpeedTests
     [InlineData("m6i.4xlarge", "10mb",
         "about 17 min at 10 MiB/s; that is the nodes' configured limit, but these volumes normally get 50 MiB/s")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Plan_OfADrain_ReportsItsTimeAndWhatAFasterVolumeSaves(string type, string? teams, string expectedText)
+    public async Task Plan_OfADrain_ReportsItsTimeAndWhatAFasterVolumeSaves(string type, string? configuredRate, string expectedText)
     {
         const string groups = """{"data":{},"old":{"Roles":"data","Count":1}}""";
         var shape = Shape.Deployed.With(("SlotInstanceType", type), ("NodeGroups", groups));
@@ -48,8 +48,9 @@ public sealed class SpeedTests
         lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "large", 1, replicas: 0, oldSlotPin, bytesPerShard: 10L << 30));
         await lab.SendAsync("GET", "/_cluster/health/large?wait_for_status=green");
         await lab.SendAsync("PUT", "/large/_settings", """{"index.routing.allocation.require._name":null}""");
-        if (teams is not null)
-            await lab.SendAsync("PUT", "/_cluster/settings", $$$"""{"persistent":{"indices.recovery.max_bytes_per_sec":"{{{teams}}}"}}""");
+        if (configuredRate is not null)
+            await lab.SendAsync(
+                "PUT", "/_cluster/settings", $$$"""{"persistent":{"indices.recovery.max_bytes_per_sec":"{{{configuredRate}}}"}}""");
         lab.Set("NodeGroups", """{"data":{}}""");
 
         var plan = await lab.MustAsync("Plan");

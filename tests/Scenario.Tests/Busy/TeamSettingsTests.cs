@@ -16,7 +16,8 @@ public sealed class TeamSettingsTests : LabScenario
 
     private const string Deploy = "Deploy --write-proof false --skip-rules zero-replicas";
     private const string Restart = "Restart --slot-to-restart es-b1 --write-proof false";
-    private const string WithOld = """{"data":{},"old":{"Roles":"data","Count":1,"VolumeSize":4000}}""", WithoutOld = """{"data":{}}""";
+    private const string WithOldGroup = """{"data":{},"old":{"Roles":"data","Count":1,"VolumeSize":4000}}""",
+        WithoutOldGroup = """{"data":{}}""";
     private const string ExcludedSlot = "es-c1", ExcludeIpSetting = AllocationPrefix + "exclude._ip";
     private const string IncludeNameSetting = "index.routing.allocation.include._name", EnabledSetting = "index.routing.allocation.enable";
 
@@ -73,10 +74,10 @@ public sealed class TeamSettingsTests : LabScenario
         await ExcludeAsync(scope, ExcludedSlot);
         var before = await Lab.SendAsync("GET", "/_cluster/settings");
 
-        Lab.Set("NodeGroups", WithoutOld);
+        Lab.Set("NodeGroups", WithoutOldGroup);
         await Lab.RunAsync(Deploy, interruptAt: $"mark {OldSlot} for removal");
         var slotsDuringDrain = await SlotsThatGetShardsAsync();
-        Lab.Set("NodeGroups", WithOld);
+        Lab.Set("NodeGroups", WithOldGroup);
         await Lab.MustAsync(Deploy);
 
         Assert.Equal(("es-a1 es-b1", $"es-a1 es-b1 {OldSlot}"), (slotsDuringDrain, await SlotsThatGetShardsAsync()));
@@ -104,7 +105,7 @@ public sealed class TeamSettingsTests : LabScenario
     {
         await ExcludeAsync(Lab.ConfigFile, "es-a1", ExcludedSlot);
         await Lab.FillAsync("wide", documents: 1, replicas: 1);
-        Lab.Set("NodeGroups", WithoutOld);
+        Lab.Set("NodeGroups", WithoutOldGroup);
 
         var run = await Lab.RunAsync(Deploy);
 
@@ -162,7 +163,7 @@ public sealed class TeamSettingsTests : LabScenario
 
     private static async Task DeployAsync(Lab lab)
     {
-        lab.Set("NodeGroups", WithOld);
+        lab.Set("NodeGroups", WithOldGroup);
         lab.SetNodeSetting($"{AllocationPrefix}disk.watermark.low: 80%");
         await lab.MustDeployAsync();
     }
@@ -177,7 +178,7 @@ public sealed class TeamSettingsTests : LabScenario
     /// <returns>The deployment, which is waiting for the old slot to become empty.</returns>
     private async Task<Task<LabRun>> BeginDrainAsync(CancellationToken ctrlC)
     {
-        Lab.Set("NodeGroups", WithoutOld);
+        Lab.Set("NodeGroups", WithoutOldGroup);
         var isWaiting = false;
         var hooks = new RunHooks { CtrlC = ctrlC, OnOutput = text => isWaiting |= text.Contains("left on") };
         var deploying = Lab.RunAsync(Deploy.Split(' '), hooks);

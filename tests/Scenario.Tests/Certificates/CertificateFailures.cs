@@ -15,8 +15,8 @@ internal static class CertificateFailures
         new("certificates", "the certificates of running nodes have expired", lab => lab.AdvanceTimeAsync(OverAYear))
         {
             Runbook = Runbook,
-            Prints = [ExpiryMessage, "RenewCertificates +Changed"],
-            NeverPrints = ["restart the applications"],
+            ExpectedOutput = [ExpiryMessage, "RenewCertificates +Changed"],
+            ForbiddenOutput = ["restart the applications"],
         },
         new("certificates-restarted", "nodes have restarted with expired certificates, and somebody deploys", async lab =>
         {
@@ -27,7 +27,7 @@ internal static class CertificateFailures
         {
             Runbook = Runbook,
             FirstCommand = "Deploy",
-            Prints = ["No slot was touched, because the nodes' certificates expired on", "RenewCertificates +Changed"],
+            ExpectedOutput = ["No slot was touched, because the nodes' certificates expired on", "RenewCertificates +Changed"],
         },
     ];
 }

@@ -62,7 +62,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         var dates = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
         var first = dates.Https?.Ends ?? dates.NodesExpiry;
         await lab.AdvanceTimeAsync(first - RemainingValidity - lab.Clock.Now);
-        await situation.InTheLastHour(lab);
+        await situation.JustBeforeExpiry(lab);
 
         var testCase = new ExpiryCase(lab, situation, await lab.SaveAsync(), first);
         await testCase.RecordWritesAsync();
@@ -86,8 +86,8 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
         Require(_regressedSlot is null, $"{_regressedSlot} went back to an expired certificate");
         Require(State.Step is null, "the rotation has not ended");
-        var isKept = caOfTheRotation is null || ClusterCertificates.CaNames(PublishedCas).Contains(caOfTheRotation);
-        Require(isKept, "the CA that the rotation had published is gone");
+        var isCaKept = caOfTheRotation is null || ClusterCertificates.CaNames(PublishedCas).Contains(caOfTheRotation);
+        Require(isCaKept, "the CA that the rotation had published is gone");
         Require(Lab.IsGreenAndComplete(await lab.StatusAsync()), "the cluster is not green with all its slots");
         await RequireStatusShowsServedExpiryAsync();
         await RequireTheApplicationConnectsAsync();
@@ -120,7 +120,8 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     {
         var timeUntilStart = expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now;
         if (timeUntilStart > TimeSpan.FromMinutes(1)) await lab.AdvanceTimeAsync(timeUntilStart - TimeSpan.FromMinutes(1));
-        if (expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now is { Ticks: > 0 } rest) await lab.Clock.Delay(rest, lab.Cancellation);
+        if (expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now is { Ticks: > 0 } delay)
+            await lab.Clock.Delay(delay, lab.Cancellation);
 
         await new Runner { BeforeEachWrite = TrackServedExpiries }.RunAsync(() => RunAsync(situation.Command));
         await lab.AdvanceTimeAsync(RemainingValidity);
@@ -135,8 +136,8 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
     private Task FollowAdviceAsync()
     {
-        var scenario = new FailureScenario(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
-        return new SimulatedOperator(lab, scenario) { Run = RunAsync }.FollowAdviceAsync();
+        var scenario = new FailureScenario(situation.Name, situation.Command, situation.SetUp) { ManualSteps = situation.ManualSteps };
+        return new SimulatedOperator(lab, scenario) { RunOverride = RunAsync }.FollowAdviceAsync();
     }
 
     private async Task<LabRun> RunAsync(string command)
@@ -158,20 +159,20 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     }
 
     /// <summary>Returns the expiry time of each running node's certificate, read directly from the simulator.</summary>
-    private IEnumerable<(string Slot, DateTimeOffset Ends)> ServedExpiries()
+    private IEnumerable<(string Slot, DateTimeOffset ExpiresAt)> ServedExpiries()
     {
         var nodes = lab.World.Get<SimulatedNodes>();
         return from slot in ClusterCertificates.Slots
                let node = nodes.Node(slot)
                where node?.Start.Transport is not null
-               select (slot, situation.HasHttps ? nodes.CertificateEnds(node)!.Value : node.Start.Transport!.Ends);
+               select (slot, situation.HttpsExpires ? nodes.CertificateEnds(node)!.Value : node.Start.Transport!.Ends);
     }
 
     private async Task RequireStatusShowsServedExpiryAsync()
     {
         if (ServedExpiries().ToList() is not { Count: 3 } served) return;
 
-        var first = served.Min(node => node.Ends);
+        var first = served.Min(node => node.ExpiresAt);
         var status = (await lab.RunAsync("Status")).Output;
         // Ignore the "due:" lines, which use the same words for other things, such as the version's end of support.
         var reportsExpiry = Regex.IsMatch(status, "(?m)^(?!due: ).* expired on ");

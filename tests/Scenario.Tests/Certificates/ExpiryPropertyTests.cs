@@ -64,7 +64,7 @@ public sealed class ExpiryPropertyTests
             if (failure is null) continue;
 
             var why = failure is GuaranteeViolatedException ? failure.Message : $"{failure}";
-            var printed = failures.Count < ShownFailures ? $"\n{lab.Printed}" : "";
+            var printed = failures.Count < ShownFailures ? $"\n{lab.Transcript}" : "";
             failures.Add($"{expiry} at write {point.Number}, {point.Write.Name}: {why}{printed}\n");
         }
 

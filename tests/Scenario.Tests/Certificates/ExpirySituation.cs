@@ -28,19 +28,19 @@ internal sealed record ExpirySituation(string Name, string Command)
 
     public Func<Lab, Task> SetUp { get; init; } = _ => Task.CompletedTask;
 
-    public Func<Lab, Task> InTheLastHour { get; init; } = _ => Task.CompletedTask;
+    public Func<Lab, Task> JustBeforeExpiry { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>Whether the team's own HTTPS certificate expires instead of the nodes' certificates.</summary>
-    public bool HasHttps { get; init; }
+    public bool HttpsExpires { get; init; }
 
-    public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
+    public (string Words, Func<Lab, Task> Do)[] ManualSteps { get; init; } = [];
 
     private static ExpirySituation Https()
     {
         TeamCa? ca = null;
         return new("https", "Deploy")
         {
-            HasHttps = true,
+            HttpsExpires = true,
             SetUp = async lab =>
             {
                 ca = new(lab.Clock.Now);
@@ -48,8 +48,8 @@ internal sealed record ExpirySituation(string Name, string Command)
                 lab.Set("InfraOptions", $"httpsCertificate={ClusterCertificates.HttpsParameter}");
                 await lab.MustAsync("Deploy");
             },
-            InTheLastHour = StoreAsync,
-            ByHand = [("store a new certificate", lab => ClusterCertificates.StoreHttpsAsync(lab, new(lab.Clock.Now), days: 90))],
+            JustBeforeExpiry = StoreAsync,
+            ManualSteps = [("store a new certificate", lab => ClusterCertificates.StoreHttpsAsync(lab, new(lab.Clock.Now), days: 90))],
         };
 
         Task StoreAsync(Lab lab) => ClusterCertificates.StoreHttpsAsync(lab, ca!, days: 90);

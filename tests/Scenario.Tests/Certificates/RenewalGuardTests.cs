@@ -14,17 +14,17 @@ namespace Quorum.Scenarios.Certificates;
 /// <summary>Tests which SSM parameters a certificate renewal changes. The scenarios are fast, because they roll no slot.</summary>
 public sealed class RenewalGuardTests : LabScenario
 {
-    private const string Nothing = "", Ca = "CA", Nodes = "nodes";
+    private const string NoChanges = "", Ca = "CA", Nodes = "nodes";
 
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     [Fact]
     public async Task Certificates_AsTheyAge_AreSignedAgainForARollOrWhenDue()
     {
-        Assert.Equal(Nothing, await ChangedCertificatesAsync(ReissueAsync));
+        Assert.Equal(NoChanges, await ChangedCertificatesAsync(ReissueAsync));
 
         await Lab.AdvanceTimeAsync(40 * Day);
-        Assert.Equal(Nothing, await ChangedCertificatesAsync(RenewDueAsync));
+        Assert.Equal(NoChanges, await ChangedCertificatesAsync(RenewDueAsync));
         Assert.Equal(Nodes, await ChangedCertificatesAsync(renewal => renewal.RenewEarlyAsync(Lab.Cancellation)));
 
         await Lab.AdvanceTimeAsync(210 * Day);
@@ -38,7 +38,7 @@ public sealed class RenewalGuardTests : LabScenario
         var expiresAt = (await ReadDatesAsync()).Ca.Ends;
 
         Assert.Equal(Ca, await ChangedCertificatesAsync(RenewDueAsync));
-        Assert.Equal(Nothing, await ChangedCertificatesAsync(RenewDueAsync));
+        Assert.Equal(NoChanges, await ChangedCertificatesAsync(RenewDueAsync));
         Assert.Equal(expiresAt, (await ReadDatesAsync()).State.FormerCaEnds);
 
         await ChangedCertificatesAsync(renewal => renewal.RenewWhatIsDueAsync(clientsRestarted: true, Lab.Cancellation));
@@ -59,7 +59,7 @@ public sealed class RenewalGuardTests : LabScenario
 
         await Lab.AdvanceTimeAsync(300 * Day);
         Assert.True((await Lab.OnClusterAsync(cluster => RenewDueAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
-        Assert.Equal(Nothing, await ChangedCertificatesAsync(ReissueAsync));
+        Assert.Equal(NoChanges, await ChangedCertificatesAsync(ReissueAsync));
 
         await Lab.AdvanceTimeAsync(100 * Day);
         Assert.Matches("the nodes' certificates expired", (await Lab.RunAsync("Rollback")).Output);
@@ -110,7 +110,12 @@ public sealed class RenewalGuardTests : LabScenario
             return await Assert.ThrowsAsync<StageException>(() => ReadDatesAsync(Reader("ThrottlingException"), previousRevision));
 
             CertificateReader Reader(string error) =>
-                new(cluster.Site, context.EcsCluster, WithoutHttps.Of(cluster.Secrets.Store, error), cluster.Secrets.Names, Lab.Clock);
+                new(
+                    cluster.Site,
+                    context.EcsCluster,
+                    FailingHttpsSsmClient.Of(cluster.Secrets.Store, error),
+                    cluster.Secrets.Names,
+                    Lab.Clock);
         });
     }
 
@@ -139,13 +144,13 @@ public sealed class RenewalGuardTests : LabScenario
     public async Task Date_NotedLaterThanTheCertificatesExpire_IsCorrected()
     {
         var dates = await ReadDatesAsync();
-        var invalid = dates.State with { Signed = dates.Signed with { Ends = dates.Signed.Ends + (2 * Day) } };
+        var invalid = dates.State with { Signed = dates.Signing with { Ends = dates.Signing.Ends + (2 * Day) } };
         await Lab.OnClusterAsync(cluster =>
             cluster.Secrets.Store.WriteAsync(cluster.Secrets.Names.TlsState, invalid.ToText(), overwrite: true, Lab.Cancellation));
 
         await ChangedCertificatesAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
 
-        Assert.Equal(dates.Signed.Ends, (await ReadDatesAsync()).Signed.Ends, Day);
+        Assert.Equal(dates.Signing.Ends, (await ReadDatesAsync()).Signing.Ends, Day);
     }
 
     [Fact]
@@ -155,14 +160,14 @@ public sealed class RenewalGuardTests : LabScenario
         var (dates, now) = (await ReadDatesAsync(), Lab.Clock.Now);
         var valid = new SigningDates(now - (100 * Day), Ends: now + Day, FormerEnds: now - Day);
 
-        Assert.Equal(Nothing, await ReissuedAsync(dates with { Signed = valid }));
+        Assert.Equal(NoChanges, await ReissuedAsync(dates with { Signing = valid }));
 
         using var nextCa = CertificateAuthority.Create(Lab.ClusterName, now);
         await Lab.OnClusterAsync(cluster =>
             cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.NextCa, nextCa.ToPem(), overwrite: true, Lab.Cancellation));
 
-        Assert.Equal(Nothing, await ReissuedAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
-        Assert.Equal(Nodes, await ReissuedAsync(dates with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
+        Assert.Equal(NoChanges, await ReissuedAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigning = valid }));
+        Assert.Equal(Nodes, await ReissuedAsync(dates with { State = new(2, 1, RotationStep.Trust), Signing = valid with { Ends = now } }));
 
         Task<string> ReissuedAsync(CertificateDates observedDates) =>
             ChangedCertificatesAsync(renewal => renewal.ReissueExpiredAsync(observedDates, Lab.Cancellation));
@@ -202,8 +207,8 @@ public sealed class RenewalGuardTests : LabScenario
         await work(cluster.Renewal(Lab.Quiet));
         var changed = (await store.VersionsAsync(names.Path, Lab.Cancellation)).Except(before).Select(each => each.Key).ToList();
 
-        (string Whose, string Name)[] watched = [(Ca, names.TrustedCas), (Nodes, names.Certificate(1, Slots[0]))];
-        return string.Join(' ', watched.Where(each => changed.Contains(each.Name)).Select(each => each.Whose));
+        (string Owner, string Name)[] watched = [(Ca, names.TrustedCas), (Nodes, names.Certificate(1, Slots[0]))];
+        return string.Join(' ', watched.Where(each => changed.Contains(each.Name)).Select(each => each.Owner));
     });
 
     /// <summary>Reissues the CA's certificate with the same key, so that it expires in less than two years.</summary>
@@ -235,15 +240,15 @@ public sealed class RenewalGuardTests : LabScenario
     });
 
     /// <summary>An SSM client that returns the lab's parameters, but fails to read the copies of the team's HTTPS certificates.</summary>
-    public class WithoutHttps : DispatchProxy
+    public class FailingHttpsSsmClient : DispatchProxy
     {
         private SecretStore _store = null!;
         private string _error = "";
 
         internal static SecretStore Of(SecretStore store, string error)
         {
-            var client = Create<IAmazonSimpleSystemsManagement, WithoutHttps>();
-            var proxy = (WithoutHttps)(object)client;
+            var client = Create<IAmazonSimpleSystemsManagement, FailingHttpsSsmClient>();
+            var proxy = (FailingHttpsSsmClient)(object)client;
             proxy._store = store;
             proxy._error = error;
             return new(client, Redaction.Shared);

@@ -7,14 +7,14 @@ namespace Quorum.Scenarios.Certificates;
 /// <summary>Tests that certificates are renewed in time, and that a cluster can recover from expired certificates.</summary>
 public sealed class RenewalTests : LabScenario
 {
-    private const string Roles = "gitHubRepository=octo-org@1234/octo-repo@5678";
+    private const string RepositoryOption = "gitHubRepository=octo-org@1234/octo-repo@5678";
 
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     /// <summary>
     /// A cluster with the workflows' roles. As in production, its smoke test is read-only, so the nightly role can run it.
     /// </summary>
-    internal static Shape WithWorkflowRoles { get; } = Shape.WithBooks.With(("InfraOptions", Roles), ("WriteProbe", "false"));
+    internal static Shape WithWorkflowRoles { get; } = Shape.WithBooks.With(("InfraOptions", RepositoryOption), ("WriteProbe", "false"));
 
     internal override Shape Shape => WithWorkflowRoles;
 
@@ -25,19 +25,20 @@ public sealed class RenewalTests : LabScenario
         using var application = await Lab.HttpAsync();
         var expiresAt = (await ExpiriesAsync(Lab)).Min();
         await Lab.AdvanceTimeAsync(240 * Day);
-        Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
+        Assert.Matches("RollService +Unchanged", await RunAsRoleAsync("deploy", "Deploy"));
         Assert.False(await WouldTheWeeklyRunDeployAsync());
 
         await Lab.AdvanceTimeAsync(5 * Day);
         Assert.True(await WouldTheWeeklyRunDeployAsync());
         Assert.Contains(
-            $"oldest certificate expires on {ExpiringItem.FormatDate(expiresAt)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
-        var plan = await AsAsync("nightly", "Plan");
+            $"oldest certificate expires on {ExpiringItem.FormatDate(expiresAt)}: ./build.sh Deploy",
+            await RunAsRoleAsync("nightly", "Smoke"));
+        var plan = await RunAsRoleAsync("nightly", "Plan");
         Assert.Contains($"renew the nodes' certificates, which expire on {ExpiringItem.FormatDate(expiresAt)}", plan);
         Assert.Matches("restart es-a1.*es-c1.* to renew the certificates", plan);
-        Assert.Contains("the nodes' certificates are now valid until", await AsAsync("deploy", "Deploy"));
+        Assert.Contains("the nodes' certificates are now valid until", await RunAsRoleAsync("deploy", "Deploy"));
 
-        Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
+        Assert.Matches("RollService +Unchanged", await RunAsRoleAsync("deploy", "Deploy"));
         Assert.False(await WouldTheWeeklyRunDeployAsync());
         Assert.Contains("nothing to roll back", (await Lab.RunAsync("Rollback")).Output);
         await Lab.AdvanceTimeAsync(200 * Day);
@@ -107,17 +108,17 @@ public sealed class RenewalTests : LabScenario
     {
         var ca = new TeamCa(Lab.Clock.Now);
         await StoreHttpsAsync(Lab, ca, days: 30);
-        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={HttpsParameter}");
+        Lab.Set("InfraOptions", $"{RepositoryOption};httpsCertificate={HttpsParameter}");
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
-        Lab.Set("InfraOptions", Roles);
+        Lab.Set("InfraOptions", RepositoryOption);
         Lab.BreakConfiguration();
-        Assert.Matches("RenewDue +Unchanged", await AsAsync("deploy", "RenewDue"));
+        Assert.Matches("RenewDue +Unchanged", await RunAsRoleAsync("deploy", "RenewDue"));
 
         await StoreHttpsAsync(Lab, ca, days: 90);
-        Assert.Matches("RenewDue +Changed", await AsAsync("deploy", "RenewDue"));
+        Assert.Matches("RenewDue +Changed", await RunAsRoleAsync("deploy", "RenewDue"));
         await Lab.AdvanceTimeAsync(40 * Day);
-        Assert.Matches("Rollback +Changed", await AsAsync("deploy", "Rollback"));
+        Assert.Matches("Rollback +Changed", await RunAsRoleAsync("deploy", "Rollback"));
 
         Assert.True((await ExpiriesAsync(Lab, "https.crt")).Min() > Lab.Clock.Now);
     }
@@ -128,16 +129,16 @@ public sealed class RenewalTests : LabScenario
     {
         var ca = new TeamCa(Lab.Clock.Now);
         await StoreHttpsAsync(Lab, ca, days: 30);
-        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={HttpsParameter}");
+        Lab.Set("InfraOptions", $"{RepositoryOption};httpsCertificate={HttpsParameter}");
         Assert.DoesNotContain("your HTTPS certificate", (await Lab.MustAsync("Deploy")).Output);
         var firstExpiry = (await ExpiriesAsync(Lab, "https.crt")).Min();
 
         await Lab.AdvanceTimeAsync(21 * Day);
         Assert.Contains(
             $"your HTTPS certificate expires on {ExpiringItem.FormatDate(firstExpiry)}: store a new certificate",
-            await AsAsync("nightly", "Smoke"));
+            await RunAsRoleAsync("nightly", "Smoke"));
         await StoreHttpsAsync(Lab, ca, days: 30);
-        await AsAsync("deploy", "Deploy");
+        await RunAsRoleAsync("deploy", "Deploy");
 
         await Lab.AdvanceTimeAsync(10 * Day);
         Assert.Contains("new certificates and new instances are not rolled back", (await Lab.RunAsync("Rollback")).Output);
@@ -149,10 +150,10 @@ public sealed class RenewalTests : LabScenario
         using var application = await Lab.HttpAsync();
         await StoreHttpsAsync(Lab, ca, days: 30);
         Assert.Contains("→ ./build.sh RenewCertificates", (await Lab.RunAsync("Deploy")).Output);
-        await AsAsync("deploy", "RenewCertificates");
+        await RunAsRoleAsync("deploy", "RenewCertificates");
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.Equal(Lab.BookCount, await CountAsync(application));
-        await AsAsync("deploy", "Deploy");
+        await RunAsRoleAsync("deploy", "Deploy");
     }
 
     [Fact]
@@ -203,7 +204,7 @@ public sealed class RenewalTests : LabScenario
     public async Task NodeCertificates_ExpiredBehindTheTeamsOwn_KeepOutANodeThatRestarts()
     {
         await StoreHttpsAsync(Lab, new TeamCa(Lab.Clock.Now), days: 700);
-        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={HttpsParameter}");
+        Lab.Set("InfraOptions", $"{RepositoryOption};httpsCertificate={HttpsParameter}");
         await Lab.MustAsync("Deploy");
         await Lab.AdvanceTimeAsync(366 * Day);
         Assert.True(Lab.IsGreenAndComplete(await Lab.StatusAsync()));
@@ -218,7 +219,7 @@ public sealed class RenewalTests : LabScenario
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
     }
 
-    private async Task<string> AsAsync(string role, string command)
+    private async Task<string> RunAsRoleAsync(string role, string command)
     {
         var run = await Lab.RunAsAsync(role, command);
         Assert.True(run.Succeeded, run.Output);

@@ -13,7 +13,7 @@ namespace Quorum.Scenarios.Certificates;
 /// </summary>
 public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
 {
-    private const int SixYearsInDays = 6 * 365, WeekDays = 7, SeasonDays = 110;
+    private const int SixYearsInDays = 6 * 365, DaysPerWeek = 7, LongIntervalDays = 110;
     private const int StandardParameterBytes = 4096;
     private const string DiaryIndex = "diary";
 
@@ -28,25 +28,25 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
-    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => SimulateYearsAsync(WeekDays, async day =>
+    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => SimulateYearsAsync(DaysPerWeek, async day =>
     {
         if (_random.Next(maxValue: 40) == 0) Lab.ConfigureRecovery($"{day}mb");
-        await MustAsync("deploy", "Deploy");
+        await RunAsRoleAsync("deploy", "Deploy");
 
         // The team's application reloads the CA only when it is deployed, once a year.
-        if (day % 365 < WeekDays) await RestartApplicationAsync();
+        if (day % 365 < DaysPerWeek) await RestartApplicationAsync();
     });
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
-    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => SimulateYearsAsync(WeekDays, _ => FollowTheNightlyAsync());
+    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => SimulateYearsAsync(DaysPerWeek, _ => FollowNightlyAdviceAsync());
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Team_ThatFollowsTheNightlyEachSeason_IsNeverLockedOut()
     {
-        await SimulateYearsAsync(SeasonDays, _ => FollowTheNightlyAsync());
+        await SimulateYearsAsync(LongIntervalDays, _ => FollowNightlyAdviceAsync());
 
         Assert.Single(_followedCommands, "Deploy --clients-restarted");
     }
@@ -85,9 +85,9 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
         _application.Dispose();
     }
 
-    private async Task FollowTheNightlyAsync()
+    private async Task FollowNightlyAdviceAsync()
     {
-        var nightlyOutput = await MustAsync("nightly", "Smoke");
+        var nightlyOutput = await RunAsRoleAsync("nightly", "Smoke");
         var warnings = nightlyOutput.Split('\n').Where(line => Regex.IsMatch(line, " (expires|ends) on ")).Distinct().ToList();
         if (warnings.Exists(line => line.Contains("restart the applications", StringComparison.Ordinal)))
             await RestartApplicationAsync();
@@ -96,7 +96,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
         foreach (var command in commands.Distinct())
         {
             _followedCommands.Add(command);
-            await MustAsync("deploy", command);
+            await RunAsRoleAsync("deploy", command);
         }
     }
 
@@ -114,9 +114,9 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
         var followed = await new SimulatedOperator(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAdviceAsync();
         output.WriteLine($"day {day}: {string.Join(" → ", followed)}");
 
-        if (Lab.Printed.Contains("restart the applications", StringComparison.Ordinal)) await RestartApplicationAsync();
+        if (Lab.Transcript.Contains("restart the applications", StringComparison.Ordinal)) await RestartApplicationAsync();
         Assert.Equal(Lab.BookCount, await CountAsync(_application));
-        await MustAsync("deploy", "Deploy");
+        await RunAsRoleAsync("deploy", "Deploy");
         _application.Dispose();
     }
 
@@ -151,7 +151,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
         _application = await Lab.HttpAsync();
     }
 
-    private async Task<string> MustAsync(string role, string command)
+    private async Task<string> RunAsRoleAsync(string role, string command)
     {
         var run = await Lab.RunAsAsync(role, command);
         Assert.True(run.Succeeded, $"on {Lab.Clock.Now:d}: {run.Output}");

@@ -8,7 +8,7 @@ public abstract class CheckoutScenario : LabScenario
 {
     protected const string Config = "images/elasticsearch/config", WordListFile = $"{Config}/words.txt";
 
-    internal override Shape Shape => SimulatedTeam.Start;
+    internal override Shape Shape => SimulatedTeam.StartShape;
 
     internal SimulatedTeam Team => new(Lab);
 

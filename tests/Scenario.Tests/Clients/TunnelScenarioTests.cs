@@ -64,10 +64,10 @@ public sealed class TunnelScenarioTests : LabScenario
     private static async Task ConnectAsync(StageContext context, ProvisionedCluster cluster)
     {
         using var disconnect = new CancellationTokenSource();
-        var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var (port, portOpened) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         var connected = new ConnectCommand($"{port}", null).RunOnAsync(
-            context, cluster, say: _ => open.TrySetResult(), cancellation: disconnect.Token);
-        await await Task.WhenAny(open.Task, connected);
+            context, cluster, onMessage: _ => portOpened.TrySetResult(), cancellation: disconnect.Token);
+        await await Task.WhenAny(portOpened.Task, connected);
         using var client = new System.Net.Sockets.TcpClient("127.0.0.1", port);
         await using var tls = new System.Net.Security.SslStream(client.GetStream());
         var cas = new System.Security.Cryptography.X509Certificates.X509Certificate2Collection();
@@ -126,7 +126,7 @@ public sealed class TunnelScenarioTests : LabScenario
     /// <summary>Kills the run's plugin processes twice: at the first step, and when the first node stops during the write proof.</summary>
     private async Task<T> RunWithTunnelKillsAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
     {
-        using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = _role }, Say = Assert.Fail };
+        using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = _role }, Say = Assert.Fail };
         var killedAt = new HashSet<string>();
         var result = await run(context, new SynchronousProgress<StageProgress>(step =>
         {
@@ -134,8 +134,8 @@ public sealed class TunnelScenarioTests : LabScenario
             {
                 var processIds = context.Tunnels.ProcessIds;
                 _pluginProcessIds.UnionWith(processIds);
-                var moment = $"{step.Item} {step.State}".Contains("stop", StringComparison.Ordinal) ? "stop" : "first step";
-                if (processIds.Count > 0 && killedAt.Add(moment)) RealPlugin.Kill(processIds);
+                var killPoint = $"{step.Item} {step.State}".Contains("stop", StringComparison.Ordinal) ? "stop" : "first step";
+                if (processIds.Count > 0 && killedAt.Add(killPoint)) RealPlugin.Kill(processIds);
             }
         }));
         TestContext.Current.TestOutputHelper?.WriteLine($"killed at: {string.Join(", ", killedAt)}; {(result as RolledCluster)?.Proof}");

@@ -175,7 +175,7 @@ public sealed class CompatibilityTests : LabScenario
         using var other = new StageContext(context.Settings, context.Clock);
         await using var hold = await other.Lock.HoldAsync(default);
 
-        Func<Task>[] changes =
+        Func<Task>[] mutatingCommands =
         [
             () => new Rollback(context, cluster).RunAsync(Quiet, default),
             () => new RotateSecrets(context, cluster).RunAsync(Quiet, default),
@@ -183,7 +183,7 @@ public sealed class CompatibilityTests : LabScenario
             () => new WipeSlot(context, cluster, "es-a1").RunAsync(Quiet, default),
             () => new Drill(context, "node", null).RunAsync(cluster, Quiet, default),
         ];
-        foreach (var change in changes) await Assert.ThrowsAsync<RollLockedException>(change);
+        foreach (var change in mutatingCommands) await Assert.ThrowsAsync<RollLockedException>(change);
 
         // The released SmokeTestCluster class has never needed the lock.
         await new SmokeTestCluster(context, cluster).RunAsync(Quiet, default, writeProbe: false);
@@ -198,8 +198,8 @@ public sealed class CompatibilityTests : LabScenario
                       from method in type.Methods
                       where method.HasBody
                       from instruction in method.Body.Instructions
-                      let used = (instruction.Operand as MemberReference)?.DeclaringType
-                      where used is not null && released.Contains(Outermost(used))
+                      let calledType = (instruction.Operand as MemberReference)?.DeclaringType
+                      where calledType is not null && released.Contains(Outermost(calledType))
                       select Outermost(type);
         return [.. callers.Except(ReleasedClasses)];
 

@@ -20,7 +20,7 @@ public sealed class StaleLockTests : LabScenario
 
         for (var round = 0; round < Rounds; round++)
         {
-            Lab.Begin(TimeSpan.FromMinutes(30));
+            Lab.BeginScenario(TimeSpan.FromMinutes(30));
             var delays = Enumerable.Range(0, CompetingRuns).Select(_ => TimeSpan.FromSeconds(random.Next(2)));
             var gotTheLock = await Task.WhenAll(delays.Select(TryAcquireAsync));
             Assert.Contains(true, gotTheLock);

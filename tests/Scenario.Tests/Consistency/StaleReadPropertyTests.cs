@@ -10,11 +10,11 @@ namespace Quorum.Scenarios.Consistency;
 /// </summary>
 public sealed class StaleReadPropertyTests
 {
-    private static readonly string[] Sample = ["first-deploy", "application-rotate"];
+    private static readonly string[] EveryCommitSituations = ["first-deploy", "application-rotate"];
 
     public static IEnumerable<TheoryDataRow<string>> Names =>
         from situation in Situations.All
-        let tier = Sample.Contains(situation.Name) ? Tier.EveryCommit : Tier.Scheduled
+        let tier = EveryCommitSituations.Contains(situation.Name) ? Tier.EveryCommit : Tier.Scheduled
         select new TheoryDataRow<string>(situation.Name).WithTrait(Tier.Name, tier);
 
     [Theory]
@@ -27,7 +27,7 @@ public sealed class StaleReadPropertyTests
         var savedState = await lab.SaveAsync();
         await lab.RestoreAsync(savedState);
         var initialState = await InitialState.ReadAsync(lab);
-        var expected = await RunBothAsync();
+        var expected = await RunAndReadFinalStateAsync();
 
         SeededRandom?[] randoms = [null, new SeededRandom(SampleSeed.Value).Fork(name)];
         foreach (var random in randoms)
@@ -35,13 +35,13 @@ public sealed class StaleReadPropertyTests
             await lab.RestoreAsync(savedState);
             var stale = StaleSsm.Begin(lab, StaleSsm.Lag, random);
 
-            var differences = (await RunBothAsync()).DifferencesFrom(expected);
+            var differences = (await RunAndReadFinalStateAsync()).DifferencesFrom(expected);
 
-            Assert.True(differences is [], $"{string.Join('\n', differences)}\n{lab.Printed}");
+            Assert.True(differences is [], $"{string.Join('\n', differences)}\n{lab.Transcript}");
             Assert.NotEqual(0, stale.Count);
         }
 
-        async Task<Facts> RunBothAsync()
+        async Task<Facts> RunAndReadFinalStateAsync()
         {
             await lab.MustAsync(situation.Command);
             var next = await lab.RunAsync(situation.OtherCommands[0]);

@@ -100,9 +100,9 @@ public sealed class ClusterFilesTests : LabScenario
     {
         SkipIfSamplesMissing(name);
         var expected = Cases[name];
-        Put(expected.Prerequisite);
+        LoadCase(expected.Prerequisite);
         await ApplyAsync();
-        Put(name, expected.ExtraFiles);
+        LoadCase(name, expected.ExtraFiles);
 
         var output = expected.IsRefused
             ? (await Assert.ThrowsAsync<StageException>(() => PlanAsync(expected.Options))).Message
@@ -120,38 +120,38 @@ public sealed class ClusterFilesTests : LabScenario
     [Theory]
     [InlineData("small")]
     [InlineData("public")]
-    public void Table_OfCases_HasEverySample(string set)
+    public void Table_OfCases_HasEverySample(string sampleSet)
     {
-        SkipIfSamplesMissing(set);
+        SkipIfSamplesMissing(sampleSet);
         string[] known = [.. Cases.Keys, SettingsSamples, "public/SOURCES.tsv"];
-        var namesInSet = known.Where(name => name.StartsWith(set, StringComparison.Ordinal));
+        var namesInSet = known.Where(name => name.StartsWith(sampleSet, StringComparison.Ordinal));
 
-        Assert.Empty(FilesOf(set).Except(namesInSet.SelectMany(FilesOf)));
+        Assert.Empty(FilesOf(sampleSet).Except(namesInSet.SelectMany(FilesOf)));
     }
 
     [Fact]
     public async Task Login_TakenOutAndPutBack_IsDisabledAndThenWorksWithItsPassword()
     {
         const string users = "ann: {read: [books]}\n";
-        Put(null, ("users.yml", users), ("slm/noon.yml", "{name: noon, schedule: '0 0 12 * * ?', repository: quorum}"));
+        LoadCase(null, ("users.yml", users), ("slm/noon.yml", "{name: noon, schedule: '0 0 12 * * ?', repository: quorum}"));
         await ApplyAsync();
         var login = await LoginAsync();
         Assert.True(await CanLogInAsync(login));
 
-        Put(null);
+        LoadCase(null);
         var removed = await ApplyAsync();
         Assert.Matches("; disabled user ann; removed snapshot policy noon$", removed.Summary);
         Assert.Contains("Reader --reader-name ann --login-action remove", Assert.Single(removed.Next));
         Assert.False(await CanLogInAsync(login));
         Assert.Equal(StageResult.Unchanged, (await ApplyAsync()).Result);
 
-        Put(null, ("users.yml", users));
+        LoadCase(null, ("users.yml", users));
         Assert.StartsWith("enable user ann", await PlanAsync([]));
         await ApplyAsync();
         Assert.Equal(login, await LoginAsync());
         Assert.True(await CanLogInAsync(login));
 
-        Put(null);
+        LoadCase(null);
         await ApplyAsync();
         var request = Applications.AccountRequest.Read(Applications.AccountKind.Reader, "ann", "remove");
         await Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
@@ -166,15 +166,15 @@ public sealed class ClusterFilesTests : LabScenario
     public async Task Settings_FromTheManual_AreAppliedUnlessRefusedOnPurpose()
     {
         SkipIfSamplesMissing(SettingsSamples);
-        var applied = 0;
+        var appliedCount = 0;
         foreach (var file in FilesOf(SettingsSamples).ToList())
         {
-            Put(file);
+            LoadCase(file);
             var why = RefusedSettings.SingleOrDefault(row => row.Files.Split(' ').Contains(Path.GetFileNameWithoutExtension(file))).Why;
             if (why is not null) Assert.Contains(why, (await Assert.ThrowsAsync<StageException>(ApplyAsync)).Message);
-            else if ((await ApplyAsync()).Result == StageResult.Changed) applied++;
+            else if ((await ApplyAsync()).Result == StageResult.Changed) appliedCount++;
         }
-        Assert.Equal(46, applied);
+        Assert.Equal(46, appliedCount);
     }
 
     [Fact]
@@ -182,15 +182,15 @@ public sealed class ClusterFilesTests : LabScenario
     public async Task Export_OfAClusterFilledByHand_LeavesThePlanOnlyAdoptions()
     {
         SkipIfSamplesMissing("public");
-        Put(null, ("users.yml", "eve: {read: [books]}"));
+        LoadCase(null, ("users.yml", "eve: {read: [books]}"));
         await ApplyAsync();
-        Put(null);
+        LoadCase(null);
         Assert.Contains("disabled user eve", (await ApplyAsync()).Summary);
         using var http = await Lab.HttpAsync();
         var createdIds = new Stack<Id>();
-        foreach (var set in (string[])["ecs", "elk", "integrations", "logstash", "pfelk", "rally/ingest"])
+        foreach (var sampleSet in (string[])["ecs", "elk", "integrations", "logstash", "pfelk", "rally/ingest"])
         {
-            Put($"public/{set}");
+            LoadCase($"public/{sampleSet}");
             foreach (var each in ClusterDeclarations.Read(Lab.Settings))
             {
                 using var body = new StringContent(each.Body.ToJsonString(), null, "application/json");
@@ -198,7 +198,7 @@ public sealed class ClusterFilesTests : LabScenario
                 createdIds.Push(each.Id);
             }
         }
-        Put(null);
+        LoadCase(null);
 
         Assert.DoesNotContain((await ExportAsync()).Facts, fact => fact.Value.Contains("user eve", StringComparison.Ordinal));
 
@@ -217,7 +217,7 @@ public sealed class ClusterFilesTests : LabScenario
     [Fact]
     public async Task Deploy_OfWhatSimulatedNodesOnlyStore_Warns()
     {
-        Put(null, ("index-templates/kept.yml", "index_patterns: kept\ntemplate: {settings: {requests.cache.enable: true}}"));
+        LoadCase(null, ("index-templates/kept.yml", "index_patterns: kept\ntemplate: {settings: {requests.cache.enable: true}}"));
 
         var warning = Assert.Single((await ApplyAsync()).Facts, fact => fact.Key == StageOutcome.Warning);
 
@@ -235,7 +235,7 @@ public sealed class ClusterFilesTests : LabScenario
 
         ClusterDeclarations Declare(string age, string password)
         {
-            Put(
+            LoadCase(
                 null,
                 ("ilm/month.yml", $"policy:\n phases:\n  delete:\n   min_age: {age}\n   actions: {{delete: {{}} }}"),
                 ("ingest/a.yml", $"processors:\n- set: {{field: password, value: {password} }}"));
@@ -273,7 +273,7 @@ public sealed class ClusterFilesTests : LabScenario
         .Where(file => file == name || file.StartsWith($"{name}/", StringComparison.Ordinal));
 
     /// <summary>Replaces the content of <c>cluster/</c> with a case. A file from public/settings is saved as settings.json.</summary>
-    private void Put(string? name, params (string Path, string Text)[] extraFiles)
+    private void LoadCase(string? name, params (string Path, string Text)[] extraFiles)
     {
         Directory.Delete(Directory.CreateDirectory(Lab.PathOf(ClusterFolder.Name)).FullName, recursive: true);
         if (name is not null) Assert.NotEmpty(FilesOf(name));

@@ -22,7 +22,7 @@ public sealed class ClusterFolderTests : LabScenario
         scenario => scenario.Folder_WithAFileOfEachKind_IsAppliedOnce());
 
     /// <summary>Files to apply, each with a request whose response must contain the given words afterwards.</summary>
-    private static readonly (string File, string Content, string Request, string Words)[] Files =
+    private static readonly (string File, string Content, string Request, string ExpectedText)[] Files =
     [
         ("settings.json", """{ "persistent": { "search.max_buckets": 20000 } }""", "/_cluster/settings", "20000"),
         (
@@ -77,7 +77,7 @@ public sealed class ClusterFolderTests : LabScenario
     {
         WriteFolder(Lab);
         await DeployAsync();
-        foreach (var each in Files) Assert.Contains(each.Words, await GetAsync(each.Request));
+        foreach (var each in Files) Assert.Contains(each.ExpectedText, await GetAsync(each.Request));
 
         var (secondOutcomes, _) = await Lab.DeployAsync();
         Assert.All(secondOutcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
@@ -179,8 +179,9 @@ public sealed class ClusterFolderTests : LabScenario
         Assert.Contains(
             "update role watcher: it was changed in the cluster, and is reset to match its file\n    cluster: all → monitor\n",
             (await PlanAsync()).Declared);
-        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
-        Assert.Equal(("create role intern\ncreate user bob\n", true), (compared.Declared, compared.Changes));
+        var offlinePlan = await Lab.OnClusterAsync(
+            (context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
+        Assert.Equal(("create role intern\ncreate user bob\n", true), (offlinePlan.Declared, offlinePlan.Changes));
         Assert.Contains("secrets/bob. That parameter is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
 
         using var aws = new AwsClients(Lab.Settings);
@@ -201,9 +202,10 @@ public sealed class ClusterFolderTests : LabScenario
         Assert.DoesNotContain("warning", plan.Image);
 
         Write("artifacts/plan.json", JsonSerializer.Serialize(plan.Kept, PlanJson.Default.KeptPlan));
-        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
-        Assert.StartsWith("warning: ", compared.Declared);
-        Assert.False(compared.Changes);
+        var offlinePlan = await Lab.OnClusterAsync(
+            (context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
+        Assert.StartsWith("warning: ", offlinePlan.Declared);
+        Assert.False(offlinePlan.Changes);
     }
 
     private async Task DeletedFolderRemovesOnlyOursAsync()

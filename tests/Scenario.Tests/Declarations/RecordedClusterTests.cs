@@ -14,7 +14,7 @@ public sealed class RecordedClusterTests : LabScenario
 {
     private const string SecuredCluster = "8.19.3-secured";
 
-    private static readonly Dictionary<Kind, string> Lists = new()
+    private static readonly Dictionary<Kind, string> RecordingByKind = new()
     {
         [Kind.Ilm] = "ilm_policies",
         [Kind.Pipeline] = "pipelines",
@@ -92,16 +92,17 @@ public sealed class RecordedClusterTests : LabScenario
     {
         var components = DefinitionsOf(SecuredCluster).FindAll(each => each.Id.Kind == Kind.Component);
         var ecs = DefinitionsOf("9.3.3").Single(each => each.Id.Name == ".alerts-ecs-mappings");
-        var shipped = components.Where(each => each.IsBuiltIn).Select(each => each.Id.Name)
+        var builtInNames = components.Where(each => each.IsBuiltIn).Select(each => each.Id.Name)
             .Where(name => name.Contains('@') && !name.StartsWith('.') && !name.EndsWith("@package"));
         Lab.Copy.Write("cluster/component-templates/our-ecs.json", ecs.Body.ToJsonString(new(JsonFormats.Readable) { IndentSize = 4 }));
-        Lab.Copy.Write("cluster/index-templates/app.yml", $"index_patterns: app-*\ncomposed_of: [our-ecs, {string.Join(", ", shipped)}]");
+        Lab.Copy.Write(
+            "cluster/index-templates/app.yml", $"index_patterns: app-*\ncomposed_of: [our-ecs, {string.Join(", ", builtInNames)}]");
 
         Assert.Contains("create index template app", (await Lab.MustAsync("Plan")).Output);
     }
 
     private static List<Definition> DefinitionsOf(string cluster) =>
-        [.. Lists.SelectMany(list => list.Key.Read(Recording($"esdiag/{cluster}/{list.Value}").AsObject()))];
+        [.. RecordingByKind.SelectMany(list => list.Key.Read(Recording($"esdiag/{cluster}/{list.Value}").AsObject()))];
 
     private static JsonNode Recording(string name)
     {

@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Declarations;
 /// <summary>Tests synonym sets and stored scripts that are declared as files in <c>cluster/</c>.</summary>
 public sealed class SynonymsAndScriptsTests : LabScenario
 {
-    private const string Set = "/_synonyms/shop-words", SynonymFile = "synonyms/shop-words.json";
+    private const string SynonymSetPath = "/_synonyms/shop-words", SynonymFile = "synonyms/shop-words.json";
     private const string Script = """{"script":{"lang":"painless","source":"ctx.seen = true"}}""";
 
     private DeclaredCluster Cluster => field ??= new(Lab);
@@ -19,7 +19,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync());
         Assert.Contains($"there is no synonym set shop-words → correct the name, or add cluster/{SynonymFile}", refused.Message);
 
-        await Cluster.PutOrDeleteAsync(Set, Rules(0));
+        await Cluster.PutOrDeleteAsync(SynonymSetPath, Rules(0));
         Assert.StartsWith("create index template", await Cluster.PlanAsync());
     }
 
@@ -42,7 +42,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
         await Cluster.ApplyAsync();
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
 
-        await Cluster.PutOrDeleteAsync(Set, Rules(29));
+        await Cluster.PutOrDeleteAsync(SynonymSetPath, Rules(29));
         Assert.StartsWith("synonym set shop-words: it was changed by hand", (await Cluster.DriftAsync()).IssueText);
         Assert.Equal(
             "update synonym set shop-words: it was changed in the cluster, and is reset to match its file\n    + tv, channel30\n",
@@ -56,7 +56,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
 
         await Cluster.PutOrDeleteAsync("/shop-books-1", null);
         await Cluster.ApplyAsync();
-        Assert.Null(await Cluster.GetAsync(Set));
+        Assert.Null(await Cluster.GetAsync(SynonymSetPath));
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
     [Fact]
     public async Task Both_CreatedByHand_AreExportedCompletelyAndThenOnlyAdopted()
     {
-        await Cluster.PutOrDeleteAsync(Set, Rules(30));
+        await Cluster.PutOrDeleteAsync(SynonymSetPath, Rules(30));
         await Cluster.PutOrDeleteAsync("/_scripts/find", """{"script":{"lang":"mustache","source":{"size":"{{size}}"}}}""");
 
         await Lab.MustAsync("Export");
@@ -93,7 +93,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
     [Fact]
     public async Task Plan_WithTheRolesOfAnEarlierRelease_ComparesTheRestAndRefusesNoSet()
     {
-        await Cluster.PutOrDeleteAsync(Set, Rules(1));
+        await Cluster.PutOrDeleteAsync(SynonymSetPath, Rules(1));
         foreach (var role in ReleasedRoles.All) await Cluster.PutOrDeleteAsync($"/_security/role/{role.Name}", $"{role.ToJson()}");
         Cluster.LoadCase("synonyms-set");
 

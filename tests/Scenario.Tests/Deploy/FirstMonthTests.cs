@@ -105,7 +105,7 @@ public sealed class FirstMonthTests : LabScenario
         Assert.Matches("Keystore +Unchanged", (await Lab.MustAsync($"{Keystore} --keystore-file secret.txt")).Output);
 
         Assert.DoesNotContain("restart", (await Lab.MustAsync("Plan")).Output);
-        Assert.DoesNotContain(Secret, Lab.Printed);
+        Assert.DoesNotContain(Secret, Lab.Transcript);
         Assert.DoesNotContain(Lab.FilesWith([Secret]), file => file.Contains("artifacts"));
 
         Assert.Contains("remove s3.client.other.access_key too", (await Lab.MustAsync($"{Keystore} --keystore-remove")).Output);

@@ -84,10 +84,13 @@ public sealed class FirstYearTests : LabScenario
     private Task<string> CurlAsync(Lab lab, string path) => lab.OnClusterAsync(
         (_, cluster) => CommandCalls.CurlAsync(cluster, _page.Take($"./build.sh Curl \"{path}\" --profile prod")[1]));
 
-    private static async Task RunLoginCommandAsync(Lab lab, string[] given)
+    private static async Task RunLoginCommandAsync(Lab lab, string[] commandArgs)
     {
         var request = AccountRequest.Read(
-            Enum.Parse<AccountKind>(given[0]), given[2], Page.Given(given, "LoginAction"), Page.Given(given, "ReaderIndices"));
+            Enum.Parse<AccountKind>(commandArgs[0]),
+            commandArgs[2],
+            Page.Given(commandArgs, "LoginAction"),
+            Page.Given(commandArgs, "ReaderIndices"));
         var outcome = await lab.OnClusterAsync(
             (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
         Assert.Equal(StageResult.Changed, outcome.Result);
@@ -100,7 +103,8 @@ public sealed class FirstYearTests : LabScenario
         var (port, words) = (RepositoryCopy.FreePort(), request.Split(' '));
         var token = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = lab.OnClusterAsync(
-            (context, cluster) => new ConnectCommand($"{port}", account).RunOnAsync(context, cluster, say: Say, cancellation: end.Token));
+            (context, cluster) =>
+                new ConnectCommand($"{port}", account).RunOnAsync(context, cluster, onMessage: OnOutputLine, cancellation: end.Token));
         await await Task.WhenAny(connect, token.Task);
         string[] body = words is [_, _, var json] ? ["-H", "Content-Type: application/json", "-d", json] : [];
         string[] arguments = ["--fail-with-body", "-K", await token.Task, "-X", words[0], $"http://127.0.0.1:{port}{words[1]}", .. body];
@@ -109,7 +113,7 @@ public sealed class FirstYearTests : LabScenario
         await connect;
         Assert.True(curl.ExitCode == 0, $"{request}: {curl.All}");
 
-        void Say(string line)
+        void OnOutputLine(string line)
         {
             if (line.Trim().Split(' ') is ["curl", "-K", var file, ..]) token.SetResult(file);
         }

@@ -79,7 +79,7 @@ public sealed class KeystoreTests : LabScenario
 
         await Lab.MustAsync($"Keystore --keystore-setting {SlackSetting} --keystore-remove");
         Assert.Contains("the next deployment removes it", (await Lab.MustAsync("Keystore")).Output);
-        Assert.DoesNotContain(Secret, Lab.Printed);
+        Assert.DoesNotContain(Secret, Lab.Transcript);
     }
 
     private Task<LabRun> StoreAsync(string setting)

@@ -20,7 +20,7 @@ public sealed class PlanAgreementTests
 
     public static IEnumerable<TheoryDataRow<string>> Scenarios =>
         from scenario in FailureScenario.All
-        where scenario is { NeedsProcess: null, IsLong: false }
+        where scenario is { WhyNeedsProcess: null, IsSlow: false }
         select new TheoryDataRow<string>(scenario.Name)
             .WithTrait(Tier.Name, SampledScenarios.Contains(scenario.Name) ? Tier.EveryCommit : Tier.Ci);
 

@@ -60,8 +60,8 @@ public sealed class RunbookTests : LabScenario
     public async Task ZoneLost_IsSeenAndHoldsARollUntilItIsBack()
     {
         Assert.SkipUnless(ProcessRun.CanInterrupt, "no kill on PATH, or SIGINT is ignored here, as in a shell's background job");
-        var (lost, stuck) = (new Page(Folder + "zone-lost.md#The zone will come back"), new Page(Folder + "stuck-roll.md"));
-        var deploy = stuck.Take("./build.sh Deploy --profile prod");
+        var (zoneLostPage, stuckRollPage) = (new Page(Folder + "zone-lost.md#The zone will come back"), new Page(Folder + "stuck-roll.md"));
+        var deploy = stuckRollPage.Take("./build.sh Deploy --profile prod");
         Lab.ConfigureRecovery("54mb");
         await Lab.InjectFaultAsync("es-c1", "cut");
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
@@ -82,10 +82,10 @@ public sealed class RunbookTests : LabScenario
 
         await Lab.InjectFaultAsync("es-c1", "heal");
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green && Lab.Slot(status, "es-c1").InCluster);
-        await Lab.SmokeAsync(Lab.SettingsFor(lost.Take("./build.sh Smoke --profile prod")));
+        await Lab.SmokeAsync(Lab.SettingsFor(zoneLostPage.Take("./build.sh Smoke --profile prod")));
         var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
         Assert.Equal("completed", rolled.Report!.Outcome);
-        Assert.Empty(lost.NotRun.Concat(stuck.NotRun));
+        Assert.Empty(zoneLostPage.NotRun.Concat(stuckRollPage.NotRun));
     }
 
     /// <summary>Requests through Systems Manager normally use the bastion. In this test, the bastion was in the lost zone.</summary>
@@ -128,12 +128,12 @@ public sealed class RunbookTests : LabScenario
         await Lab.UntilAsync(status => Lab.Slot(status, "es-a1").DiskUsedPercent > 90);
         await Lab.UntilAlarmAsync("es-a1/disk", "ALARM");
         Assert.Contains("es-a1 is over 80 % full: ./build.sh Docs disk-full", (await Lab.StatusAsync()).Alarms);
-        var full = await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync());
-        Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", full.Message, StringComparison.Ordinal);
+        var diskFullError = await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync());
+        Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", diskFullError.Message, StringComparison.Ordinal);
         Lab.Copy.Configure(("VolumeSize", "1000"));
-        var larger = Lab.SettingsFor(page.Take("./build.sh Plan --profile prod"));
+        var largerSettings = Lab.SettingsFor(page.Take("./build.sh Plan --profile prod"));
         var plan = await Lab.OnClusterAsync(
-            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), larger);
+            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), largerSettings);
         Assert.Contains("to change", plan.Infra, StringComparison.Ordinal);
         var tasks = await Lab.TasksAsync();
         var provision = Lab.SettingsFor(page.Take("./build.sh ProvisionInfra --profile prod"));
@@ -141,12 +141,12 @@ public sealed class RunbookTests : LabScenario
             await new ProvisionInfraCommand().RunOnAsync(context);
         // The runbook says that a volume cannot shrink.
         Lab.Copy.Configure(("VolumeSize", "100"));
-        var smaller = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync());
-        Assert.Contains("es-a1 has 1000 GiB, but the settings specify 100 GiB", smaller.Message, StringComparison.Ordinal);
-        var unguarded = await Assert.ThrowsAnyAsync<StageException>(
+        var shrinkRefusal = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync());
+        Assert.Contains("es-a1 has 1000 GiB, but the settings specify 100 GiB", shrinkRefusal.Message, StringComparison.Ordinal);
+        var ec2Refusal = await Assert.ThrowsAnyAsync<StageException>(
             () => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.Quiet, default));
-        Assert.Contains("New size cannot be smaller than existing size", unguarded.Message, StringComparison.Ordinal);
-        await Lab.FollowAsync(smaller, "ProvisionInfra");
+        Assert.Contains("New size cannot be smaller than existing size", ec2Refusal.Message, StringComparison.Ordinal);
+        await Lab.FollowAsync(shrinkRefusal, "ProvisionInfra");
         Lab.Copy.Configure(("VolumeSize", "1000"));
         page.Take("./build.sh Status --profile prod");
         await Lab.UntilAsync(status => Lab.Slot(status, "es-a1").DiskUsedPercent < 20);
@@ -201,16 +201,16 @@ public sealed class RunbookTests : LabScenario
     public async Task LostState_OfTheEmbeddedAws_BeginsAnewByTheSameCommand()
     {
         var page = new Page(Folder + "lost-state.md");
-        var up = new LocalUpCommand();
-        await up.RunOnAsync(Lab.Settings);
+        var localUp = new LocalUpCommand();
+        await localUp.RunOnAsync(Lab.Settings);
         await ProcessRun.KillAsync(Lab.Copy.CloudPid!.Value);
 
         var folder = Path.Combine(Lab.Copy.LocalFolder, "state");
         Directory.CreateDirectory(folder); // No state has been saved yet, so the folder may not exist.
         File.WriteAllText(Path.Combine(folder, "journal"), "{");
-        var damaged = await Assert.ThrowsAsync<StageException>(() => up.RunOnAsync(Lab.Settings));
-        Assert.Contains("state/journal is damaged", damaged.Message, StringComparison.Ordinal);
-        await Lab.FollowAsync(damaged, "LocalUp");
+        var journalError = await Assert.ThrowsAsync<StageException>(() => localUp.RunOnAsync(Lab.Settings));
+        Assert.Contains("state/journal is damaged", journalError.Message, StringComparison.Ordinal);
+        await Lab.FollowAsync(journalError, "LocalUp");
         Assert.NotEmpty(Directory.GetFiles(folder, "journal.damaged-*"));
         page.Take("./build.sh LocalDown --forget");
         await new LocalDownCommand(Forget: true).RunOnAsync(Lab.Settings, Lab.Clock);

@@ -56,20 +56,20 @@ public sealed class SharedFactsTests : LabScenario
     public async Task Read_AfterAWriteOrAPause_GetsTheNewValue()
     {
         const string record = "/roll/test";
-        using StageContext own = new(Lab.Settings, Lab.Clock), other = new(Lab.Settings, Lab.Clock);
-        own.Facts.IsCaching = true;
+        using StageContext ownContext = new(Lab.Settings, Lab.Clock), other = new(Lab.Settings, Lab.Clock);
+        ownContext.Facts.IsCaching = true;
         Assert.Null(await ReadAsync());
 
-        await own.Records.WriteAsync(record, "own", Lab.Cancellation);
+        await ownContext.Records.WriteAsync(record, "own", Lab.Cancellation);
         Assert.Equal("own", await ReadAsync());
 
         await other.Records.WriteAsync(record, "other", Lab.Cancellation);
         Assert.Equal("own", await ReadAsync());
 
-        await own.Clock.Delay(TimeSpan.FromSeconds(1), Lab.Cancellation);
+        await ownContext.Clock.Delay(TimeSpan.FromSeconds(1), Lab.Cancellation);
         Assert.Equal("other", await ReadAsync());
 
-        Task<string?> ReadAsync() => own.Records.ReadAsync(record, Lab.Cancellation);
+        Task<string?> ReadAsync() => ownContext.Records.ReadAsync(record, Lab.Cancellation);
     }
 
     /// <summary>Returns the run's calls to AWS, except calls to APIs that only the embedded AWS has.</summary>

@@ -30,11 +30,11 @@ public sealed class TakeOverTests : LabScenario
         Unpack(file);
 
         var settings = UpgradeTests.To(Lab, "8.19.26");
-        var released = ReadAppliedGraph(Lab);
+        var releasedGraph = ReadAppliedGraph(Lab);
 
         await Lab.DeployAsync(settings);
 
-        await AssertOnlyNeededChangesAsync(released, ReadAppliedGraph(Lab), settings);
+        await AssertOnlyNeededChangesAsync(releasedGraph, ReadAppliedGraph(Lab), settings);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
         Assert.Equal(20, await CountAsync(Lab));
         Assert.Contains("Book 7", (await (await Lab.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
@@ -153,9 +153,9 @@ public sealed class TakeOverTests : LabScenario
     private static ResourceGraph ReadAppliedGraph(Lab lab) =>
         ResourceGraph.Parse(File.ReadAllText(Path.Combine(lab.Copy.LocalFolder, "applied-graph.json")));
 
-    private static async Task AssertOnlyNeededChangesAsync(ResourceGraph released, ResourceGraph current, QuorumSettings settings)
+    private static async Task AssertOnlyNeededChangesAsync(ResourceGraph releasedGraph, ResourceGraph current, QuorumSettings settings)
     {
-        var changes = GraphDiff.Between(released, current).Changes.Where(change => !change.Name.StartsWith("alarm-"))
+        var changes = GraphDiff.Between(releasedGraph, current).Changes.Where(change => !change.Name.StartsWith("alarm-"))
             .Select(change => Regex.Replace($"{change.Change} {change.Name} {change.Detail}".Trim(), "es-[abc][12]", "SLOT"));
         // Alarms are ignored. No volume or network changes, and a launch template change applies only to the slot's next instance.
         // The Auto Scaling groups only get an empty list of target groups, which the earlier release omitted.
@@ -172,9 +172,9 @@ public sealed class TakeOverTests : LabScenario
         // even though that release's stack outputs contain no sizes.
         using var aws = new AwsClients(settings);
         var other = settings.Infra with { VolumeSize = 10, NodeGroups = """{ "next": { "Roles": "master data", "PerZone": 1 } }""" };
-        var kept = await SlotKeeping.KeepAsync(other, OutputsReader.Read(released.Outputs), aws.Ec2, new(), default);
+        var keptSlotSettings = await SlotKeeping.KeepAsync(other, OutputsReader.Read(releasedGraph.Outputs), aws.Ec2, new(), default);
         Assert.All(
-            GraphDiff.Between(current, ResourceGraph.Parse(await GraphExport.ExportAsync(kept, settings.Profile))).Changes,
+            GraphDiff.Between(current, ResourceGraph.Parse(await GraphExport.ExportAsync(keptSlotSettings, settings.Profile))).Changes,
             change => Assert.Matches("^(create (alarm-)?es-next|update parameter)-", $"{change.Change} {change.Name}"));
     }
 

@@ -16,7 +16,7 @@ public sealed class UserMistakeTests : LabScenario
 {
     private const int Documents = 20;
     private const string Index = "books", LeavingVolumes = "es-a2-data+es-b2-data+es-c2-data";
-    private static readonly string[] Fewer = ["Deploy", "--slots-per-zone", "1"];
+    private static readonly string[] ShrinkCommand = ["Deploy", "--slots-per-zone", "1"];
 
     internal static readonly EndToEndTest UserMistakes = EndToEndTest.Of<UserMistakeTests>(
         "slips", "--dry-run 1, node.roles without master, fewer slots with --allow: no document lost, a master throughout",
@@ -33,7 +33,7 @@ public sealed class UserMistakeTests : LabScenario
 
         // The expected plans contain durations and sizes that apply only to simulated nodes.
         if (!Lab.IsReal) await CheckPlansAsync();
-        await DryRunsAndRolesAsync();
+        await CheckDryRunsAndRolesAsync();
         await CheckMasterLossIsRefusedAsync();
         await CheckTooFewSlotsAreRefusedAsync();
         await CheckRevertedDrainAsync(client);
@@ -44,12 +44,14 @@ public sealed class UserMistakeTests : LabScenario
         var primary = (await client.ShardsAsync(default)).First(copy => copy.Index == Index);
         Assert.Matches(
             "cannot move to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
-        await ExpectRefusalAsync($"each shard of {Index} has 2 copies", Lab.SettingsFor(Fewer).WithInfraOptions($"allow={LeavingVolumes}"));
+        await ExpectRefusalAsync(
+            $"each shard of {Index} has 2 copies",
+            Lab.SettingsFor(ShrinkCommand).WithInfraOptions($"allow={LeavingVolumes}"));
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         // Users drained slots with such an allocation exclusion before Deploy could drain them.
         await ExcludeAsync(client, "es-c2");
-        var shrunk = await Lab.MustAsync(Fewer);
+        var shrunk = await Lab.MustAsync(ShrinkCommand);
         Assert.Equal(LeavingVolumes.Split('+'), (await Lab.StatusAsync()).KeptVolumes);
         await Lab.MustAsync(PrintedAdvice.AllCommands(shrunk.Output).First(command => command.Contains(LeavingVolumes)));
 
@@ -72,7 +74,7 @@ public sealed class UserMistakeTests : LabScenario
     {
         var originalConfig = File.ReadAllText(Lab.ConfigPath);
         Lab.ConfigureRecovery("80mb");
-        var fewer = await Lab.PlanAsync(Lab.SettingsFor(Fewer));
+        var fewer = await Lab.PlanAsync(Lab.SettingsFor(ShrinkCommand));
         var smallerVolumes = await Lab.PlanAsync(Lab.SettingsFor(["--volume-size", "50", "--slots-per-zone", "3"]));
         File.WriteAllText(Lab.ConfigPath, originalConfig);
 
@@ -92,7 +94,7 @@ public sealed class UserMistakeTests : LabScenario
     {
         await Lab.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
         const string phrase = "each shard of wide has 4 copies";
-        var fewer = Lab.SettingsFor(Fewer).WithInfraOptions($"allow={LeavingVolumes}");
+        var fewer = Lab.SettingsFor(ShrinkCommand).WithInfraOptions($"allow={LeavingVolumes}");
         Assert.Contains(phrase, (await Lab.PlanAsync(fewer)).Refusal?.Message);
         var refused = await ExpectRefusalAsync(phrase, fewer);
         Assert.Empty((await Lab.StatusAsync()).Reshaping);
@@ -101,7 +103,7 @@ public sealed class UserMistakeTests : LabScenario
 
     private async Task CheckRevertedDrainAsync(ElasticsearchClient client)
     {
-        await Lab.InterruptAsync(Lab.SettingsFor(Fewer).WithInfraOptions($"allow={LeavingVolumes}"), "drain es-a2");
+        await Lab.InterruptAsync(Lab.SettingsFor(ShrinkCommand).WithInfraOptions($"allow={LeavingVolumes}"), "drain es-a2");
         Assert.Empty((await client.ShutdownsAsync(default))!);
         Assert.EndsWith(
             "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
@@ -110,7 +112,7 @@ public sealed class UserMistakeTests : LabScenario
         Assert.Equal("cleared the allocation or voting exclusions left by an interrupted deployment", outcomes["RollService"].Summary);
     }
 
-    private async Task DryRunsAndRolesAsync()
+    private async Task CheckDryRunsAndRolesAsync()
     {
         await Lab.MustAsync("Destroy", "--dry-run", "1", "--confirm", Lab.Settings.ClusterName);
         var originalConfig = File.ReadAllText(Lab.ConfigPath);
@@ -127,11 +129,11 @@ public sealed class UserMistakeTests : LabScenario
         await ExpectRefusalAsync("1 of 3 votes", Lab.Settings.WithInfraOptions("zoneLetters=a,d,e"));
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var replaced = await Assert.ThrowsAsync<StageException>(
-            () => new SlotGuard(context).RequireAsync([Replace("es-a1"), Replace("es-b1")], default));
+            () => new SlotGuard(context).RequireAsync([VolumeReplacement("es-a1"), VolumeReplacement("es-b1")], default));
         Assert.Contains("es-a1, es-b1 would no longer vote", replaced.Message, StringComparison.Ordinal);
-        await new SlotGuard(context).RequireAsync([Replace("es-a1")], default);
+        await new SlotGuard(context).RequireAsync([VolumeReplacement("es-a1")], default);
 
-        static PlannedStep Replace(string slot) => new($"urn::{slot}-data", "aws:ebs/volume:Volume", OperationType.Replace);
+        static PlannedStep VolumeReplacement(string slot) => new($"urn::{slot}-data", "aws:ebs/volume:Volume", OperationType.Replace);
     }
 
     private async Task<StageException> ExpectRefusalAsync(string phrase, QuorumSettings settings)

@@ -25,15 +25,15 @@ public sealed class DestroyTests : LabScenario
             Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
             Assert.Equal("DescribeServices", requests.All.Last(sent => sent.Service == "ecs").Operation);
         }
-        var destroyed = await Assert.ThrowsAsync<StageException>(Lab.StatusAsync);
-        Assert.Matches("was destroyed. Destroy kept .* still cost money in a real AWS account: .*es-a1-data", destroyed.Message);
+        var statusError = await Assert.ThrowsAsync<StageException>(Lab.StatusAsync);
+        Assert.Matches("was destroyed. Destroy kept .* still cost money in a real AWS account: .*es-a1-data", statusError.Message);
 
         await Lab.DeployAsync();
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
 
         await DestroyAsync(Volumes);
-        var (again, _) = await Lab.DeployAsync();
-        Assert.Equal(StageResult.Changed, again["RollService"].Result);
+        var (redeployOutcomes, _) = await Lab.DeployAsync();
+        Assert.Equal(StageResult.Changed, redeployOutcomes["RollService"].Result);
         Assert.Equal(0, await Lab.StartedCopiesAsync("kept"));
     }
 
@@ -42,8 +42,8 @@ public sealed class DestroyTests : LabScenario
     public async Task Destroy_WithFewerSlotsAndSmallerVolumesThanDeployed_KeepsEveryVolume()
     {
         await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
-        using (var larger = new StageContext(Lab.Settings with { SlotsPerZone = 2, VolumeSizeGiB = 200 }, Lab.Clock))
-            await new ProvisionInfraCommand().RunOnAsync(larger);
+        using (var largerContext = new StageContext(Lab.Settings with { SlotsPerZone = 2, VolumeSizeGiB = 200 }, Lab.Clock))
+            await new ProvisionInfraCommand().RunOnAsync(largerContext);
 
         await Lab.OnClusterAsync(
             (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
@@ -91,9 +91,9 @@ public sealed class DestroyTests : LabScenario
         Assert.Null(await nextRun.Store.ReadBootstrappedAsync(Lab.Cancellation));
     }
 
-    private async Task<StageOutcome> DestroyAsync(params string[] named)
+    private async Task<StageOutcome> DestroyAsync(params string[] volumesToDelete)
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        return await new DestroyCommand(string.Join('+', named), Confirm: context.Settings.ClusterName).RunOnAsync(context);
+        return await new DestroyCommand(string.Join('+', volumesToDelete), Confirm: context.Settings.ClusterName).RunOnAsync(context);
     }
 }

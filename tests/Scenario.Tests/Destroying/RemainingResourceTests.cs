@@ -43,7 +43,8 @@ public sealed class RemainingResourceTests : LabScenario
     [InlineData("ecr", "the images could not be read", true)]
     [InlineData("ec2", "the volumes could not be read", false)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Destroy_WhileAServiceIsDown_SucceedsAndAssumesThatUnreadVolumesKeepData(string service, string expected, bool deletes)
+    public async Task Destroy_WhileAServiceIsDown_SucceedsAndAssumesThatUnreadVolumesKeepData(
+        string service, string expected, bool advisesForget)
     {
         await Lab.MustAsync(DestroyAllData);
         Lab.Conditions.UnavailableServices.Add(service);
@@ -51,7 +52,7 @@ public sealed class RemainingResourceTests : LabScenario
         var output = (await Lab.MustAsync(DestroyAllData)).Output;
 
         Assert.Contains(expected, output);
-        Assert.Equal(deletes, output.Contains("--forget", StringComparison.Ordinal));
+        Assert.Equal(advisesForget, output.Contains("--forget", StringComparison.Ordinal));
     }
 
     [Fact]

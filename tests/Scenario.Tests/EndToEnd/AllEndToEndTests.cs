@@ -35,40 +35,40 @@ internal static class AllEndToEndTests
 
     public static List<EndToEndTest> InOrder { get; } =
     [
-        .. OnCluster(Nodes(6), [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All]),
-        .. OnCluster(Nodes(6, "8.16.6"), RollTests.Upgrade8),
-        .. OnCluster(Nodes(6, "7.17.29"), RollTests.Upgrade7),
-        .. OnCluster(Nodes(3), MajorVersionTests.Upgrade),
-        .. OnCluster(Nodes(3, Lab.NextMajor), [MajorVersionTests.FirstDeployment]),
-        .. OnCluster(Nodes(3), MoveTests.Into8),
-        .. OnCluster(Nodes(3, Lab.NextMajor), MoveTests.Into9),
-        .. OnCluster(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
-        .. OnCluster(Nodes(3), CertificateEndToEnd.All),
-        .. OnCluster(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
-        .. OnCluster(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), TeamSettingsTests.EndToEndCases),
-        .. OnCluster(Nodes(3).With(("InfraOptions", BackedUpCluster.Options)), LostRegionTests.EndToEndCases),
+        .. OnCluster(ShapeWithNodes(6), [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All]),
+        .. OnCluster(ShapeWithNodes(6, "8.16.6"), RollTests.Upgrade8),
+        .. OnCluster(ShapeWithNodes(6, "7.17.29"), RollTests.Upgrade7),
+        .. OnCluster(ShapeWithNodes(3), MajorVersionTests.Upgrade),
+        .. OnCluster(ShapeWithNodes(3, Lab.NextMajor), [MajorVersionTests.FirstDeployment]),
+        .. OnCluster(ShapeWithNodes(3), MoveTests.From7To8),
+        .. OnCluster(ShapeWithNodes(3, Lab.NextMajor), MoveTests.Into9),
+        .. OnCluster(ShapeWithNodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
+        .. OnCluster(ShapeWithNodes(3), CertificateEndToEnd.All),
+        .. OnCluster(ShapeWithNodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
+        .. OnCluster(ShapeWithNodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), TeamSettingsTests.EndToEndCases),
+        .. OnCluster(ShapeWithNodes(3).With(("InfraOptions", BackedUpCluster.Options)), LostRegionTests.EndToEndCases),
         // The .NET client that is available to us supports only Elasticsearch 9.x.
-        .. OnCluster(Nodes(3, Lab.NextMajor), RotationEndToEnd.All),
-        .. OnCluster(Nodes(3).With(("InfraOptions", "loadBalancer=true")),
+        .. OnCluster(ShapeWithNodes(3, Lab.NextMajor), RotationEndToEnd.All),
+        .. OnCluster(ShapeWithNodes(3).With(("InfraOptions", "loadBalancer=true")),
         [
-            new("outsiders-cluster", "three nodes behind a load balancer form one cluster", RollTests.FirstAsync),
+            new("outsiders-cluster", "three nodes behind a load balancer form one cluster", RollTests.FirstDeployAsync),
             MetricsEndToEnd.EndToEndCase,
             EndToEndTest.Of<OwnPasswordTests>("own-password", "a password that a person has changed stays changed",
                 scenario => scenario.Password_ThatAPersonChanged_OutlivesDeploysAndARestore(isDeclared: true)),
             .. ShipperEndToEnd.All,
         ]),
-        .. OnCluster(Nodes(3).With(RecoveryRateEndToEnd.Hardware), [RecoveryRateEndToEnd.EndToEndCase]),
-        .. OnCluster(Nodes(6), [UserMistakeTests.UserMistakes]),
-        .. OnCluster(Nodes(6), [ReshapeTests.Shrink]),
-        .. OnCluster(Nodes(3), [ReshapeTests.ChangeMasters]),
-        .. OnCluster(Nodes(3),
+        .. OnCluster(ShapeWithNodes(3).With(RecoveryRateEndToEnd.Hardware), [RecoveryRateEndToEnd.EndToEndCase]),
+        .. OnCluster(ShapeWithNodes(6), [UserMistakeTests.UserMistakes]),
+        .. OnCluster(ShapeWithNodes(6), [ReshapeTests.Shrink]),
+        .. OnCluster(ShapeWithNodes(3), [ReshapeTests.ChangeMasters]),
+        .. OnCluster(ShapeWithNodes(3),
         [
-            new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstAsync),
-            RollTests.Small,
+            new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstDeployAsync),
+            RollTests.SmallDeploy,
             BusyClusterTests.EndToEndCase,
             LongMoveTests.RecoveryCase,
             LongMoveTests.WriteProofCase,
-            RollTests.CarelessWithoutLogins,
+            RollTests.NaiveLoopWithoutSecurityIndex,
             ShellConnectionTests.EndToEndCase,
             TunnelTests.Roll,
             ClusterFolderTests.EndToEndCase,
@@ -84,7 +84,7 @@ internal static class AllEndToEndTests
             .. RestoreTests.EndToEndCases,
             RestoreSeed.CreateTest("restore-seeds", 1, 2),
         ]),
-        .. OnCluster(Nodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.CreateTest("restore-seeds-9", 4)]),
+        .. OnCluster(ShapeWithNodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.CreateTest("restore-seeds-9", 4)]),
         .. FailureScenario.All.Where(scenario => scenario.OnRealNodes).Select(FromFailureScenario)
             .OrderBy(test => test.Cluster, StringComparer.Ordinal)
             .ThenBy(test => Array.IndexOf(RequestedNames, test.Name)),
@@ -95,7 +95,7 @@ internal static class AllEndToEndTests
 
     // The upgrades start from 7.17 and 8.16 patches that were released after 8.17.2, because no other images are available.
     // The only image of 9.x has a known problem, in a feature that no test uses.
-    private static Shape Nodes(int count, string version = Lab.DefaultVersion) => Shape.Empty.With(
+    private static Shape ShapeWithNodes(int count, string version = Lab.DefaultVersion) => Shape.Empty.With(
         ("SlotsPerZone", $"{count / 3}"),
         ("ElasticsearchVersion", version),
         ("AllowVersions", "released-earlier+time-series-divergence-9.5"));
@@ -104,7 +104,8 @@ internal static class AllEndToEndTests
     private static IEnumerable<EndToEndTest> OnCluster(Shape shape, IReadOnlyList<EndToEndTest> tests)
     {
         var first = tests[0] with { Cluster = tests[0].Name, Shape = shape };
-        var others = tests.Skip(1).Select(test => test with { Cluster = first.Name, Shape = shape, Needs = test.Needs ?? first.Name });
+        var others = tests.Skip(1)
+            .Select(test => test with { Cluster = first.Name, Shape = shape, Prerequisite = test.Prerequisite ?? first.Name });
         return others.Prepend(first);
     }
 
@@ -125,6 +126,6 @@ internal static class AllEndToEndTests
         var versionedShape = RequestedNames.Contains("on-9.5")
             ? shape.With(("ElasticsearchVersion", Lab.NextMajor), ("AllowVersions", "time-series-divergence-9.5"))
             : shape.With(("ElasticsearchVersion", Lab.DefaultVersion));
-        return test with { Cluster = shape.Key, Shape = versionedShape, BeginsSettled = true };
+        return test with { Cluster = shape.Key, Shape = versionedShape, ResetsCluster = true };
     }
 }

@@ -6,15 +6,16 @@ internal static class DrillTests
 {
     public static IEnumerable<EndToEndTest> All => DrillKinds.Names.Select(Of);
 
-    private static EndToEndTest Of(string kind) => new($"drill-{kind}", $"{Words(kind)}: nothing lost, green again by itself", async lab =>
-    {
-        var drill = new DrillCommand(kind, null, WriteProbe: true);
-        var (_, result) = await lab.OnClusterAsync((context, cluster) => drill.RunOnAsync(context, cluster, lab.Cancellation));
-        var saw = $"{string.Join(", ", result.Slots)}: {result.Noticed}; green after {result.SecondsToGreen:0.0} s";
-        return new(saw, result.Proof, Drill: result);
-    });
+    private static EndToEndTest Of(string kind) =>
+        new($"drill-{kind}", $"{Describe(kind)}: nothing lost, green again by itself", async lab =>
+        {
+            var drill = new DrillCommand(kind, null, WriteProbe: true);
+            var (_, result) = await lab.OnClusterAsync((context, cluster) => drill.RunOnAsync(context, cluster, lab.Cancellation));
+            var observations = $"{string.Join(", ", result.Slots)}: {result.Noticed}; green after {result.SecondsToGreen:0.0} s";
+            return new(observations, result.Proof, Drill: result);
+        });
 
-    private static string Words(string kind) => kind switch
+    private static string Describe(string kind) => kind switch
     {
         "node" => "kill -9 of a node",
         "instance" => "an instance is terminated",

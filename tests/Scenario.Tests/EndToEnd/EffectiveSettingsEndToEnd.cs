@@ -9,9 +9,9 @@ namespace Quorum.Scenarios.EndToEnd;
 internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 {
     private const string Low = "disk.watermark.low";
-    private const string Sizes = "disk.watermark.high=2gb;disk.watermark.flood_stage=1gb;" + Low;
-    private const string Shares = "disk.watermark.high=98%;disk.watermark.flood_stage=99%;" + Low;
-    private const string Both = "node_concurrent_recoveries";
+    private const string ByteMarks = "disk.watermark.high=2gb;disk.watermark.flood_stage=1gb;" + Low;
+    private const string RatioMarks = "disk.watermark.high=98%;disk.watermark.flood_stage=99%;" + Low;
+    private const string ConcurrentRecoveries = "node_concurrent_recoveries";
     private const string Incoming = "node_concurrent_incoming_recoveries", Outgoing = "node_concurrent_outgoing_recoveries";
 
     public static readonly EndToEndTest EndToEndCase = new(
@@ -26,13 +26,15 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         await lab.SendAsync("PUT", "/asked", """{"settings":{"routing.allocation.require._name":"es-a1"}}""");
 
         // The master looks at the disks only every 30 seconds, and may have seen the volume half filled.
-        await PutAsync($"{Shares}=91.5%", resets: false);
+        await PutAsync($"{RatioMarks}=91.5%", resets: false);
         await lab.UntilAsync(() => RefusesAsync("disk_threshold", TeamSettingsTests.OldSlot));
 
         await CompareAsync(
-            "disk_threshold", TeamSettingsTests.OldSlot, IsFullAsync,
-            $"{Shares}=0.91", $"{Shares}=93.5%", $"{Shares}=9.4e-1", $"{Shares}=0.94d", $"{Shares}=95%;!{Low}=70%", $"{Low}=85%",
-            $"{Sizes}=1T", $"{Sizes}=10 GB ", $"{Sizes}=10240m", $"{Low}.max_headroom=200GB", $"{Low}.max_headroom=1t", "enable=all");
+            "disk_threshold", TeamSettingsTests.OldSlot, IsDiskFullAsync,
+            $"{RatioMarks}=0.91", $"{RatioMarks}=93.5%", $"{RatioMarks}=9.4e-1", $"{RatioMarks}=0.94d",
+            $"{RatioMarks}=95%;!{Low}=70%", $"{Low}=85%",
+            $"{ByteMarks}=1T", $"{ByteMarks}=10 GB ", $"{ByteMarks}=10240m",
+            $"{Low}.max_headroom=200GB", $"{Low}.max_headroom=1t", "enable=all");
         await CompareAsync(
             "enable", "es-b1", async () => (await ReadAsync()).Allocation != AllocationEnable.All,
             "enable=NONE", "enable=Primaries", "enable=NEW_PRIMARIES", "enable=none;!enable=ALL");
@@ -45,7 +47,8 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
             "include._name=es-b1 ,es-c1", "require._name=es-*", "exclude.rack=*", "include.rack=*");
         await CompareAsync(
             "throttling", "es-b1", async () => (await ReadAsync()).RecoveryLimits is (0, _) or (_, 0),
-            $"{Both}=0", $"{Incoming}=+0", $"{Outgoing}=00", $"{Both}=0;{Incoming}=1", $"!{Both}=0;{Incoming}=1;{Outgoing}=1");
+            $"{ConcurrentRecoveries}=0", $"{Incoming}=+0", $"{Outgoing}=00", $"{ConcurrentRecoveries}=0;{Incoming}=1",
+            $"!{ConcurrentRecoveries}=0;{Incoming}=1;{Outgoing}=1");
         await CompareAsync(
             "awareness", TeamSettingsTests.OldSlot, IsAwareOfZonesAsync,
             "enable=all", "awareness.attributes=", "awareness.attributes=;!awareness.attributes= zone ");
@@ -79,12 +82,12 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 
     private async Task CompareThrottlingAsync()
     {
-        await PutAsync($"{Both}=0", resets: false);
+        await PutAsync($"{ConcurrentRecoveries}=0", resets: false);
         const string twoSlots = """{"routing.allocation.require._name":null,"routing.allocation.include._name":"es-a1,es-b1"}""";
         await lab.SendAsync("PUT", "/asked/_settings", twoSlots);
         var throttled = await (await lab.ClientAsync()).NodesThrottlingReplicaAsync("asked", shard: 0, lab.Cancellation);
         if (throttled is not ["es-b1"]) _differences.Add($"the replica is throttled on [{string.Join(", ", throttled)}]");
-        await PutAsync($"{Both}=0", resets: true);
+        await PutAsync($"{ConcurrentRecoveries}=0", resets: true);
     }
 
     private Task<string> PutAsync(string settings, bool resets)
@@ -107,7 +110,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         return deciders.Any(each => $"{each!["decider"]}" == decider);
     }
 
-    private async Task<bool> IsFullAsync()
+    private async Task<bool> IsDiskFullAsync()
     {
         var node = (await ReadAsync()).Nodes.Single(each => each!.Name == TeamSettingsTests.OldSlot)!;
         return node.DiskUsed >= node.LowWatermark;

@@ -29,7 +29,7 @@ internal static class EndToEndGroups
                 if (usedSeconds > 0 && usedSeconds + seconds > MaxSeconds)
                 {
                     (group, usedSeconds) = (group + 1, 0);
-                    seconds += SecondsOf(test.BeginsSettled ? "first-deployment-small" : test.Cluster);
+                    seconds += SecondsOf(test.ResetsCluster ? "first-deployment-small" : test.Cluster);
                 }
 
                 usedSeconds += seconds;

@@ -10,10 +10,10 @@ internal sealed record EndToEndTest(string Name, string Description, Func<Lab, T
     public Shape Shape { get; init; } = Shape.Empty;
 
     /// <summary>The test that must pass first on the same cluster. That test runs even if it was not selected.</summary>
-    public string? Needs { get; init; }
+    public string? Prerequisite { get; init; }
 
     /// <summary>True if the cluster is reset to its initial state before this test.</summary>
-    public bool BeginsSettled { get; init; }
+    public bool ResetsCluster { get; init; }
 
     /// <summary>True if data streams from earlier tests may remain when the cluster is reset.</summary>
     public bool KeepsStreams { get; init; }

@@ -7,7 +7,7 @@ using Xunit.v3;
 namespace Quorum.Scenarios.EndToEnd;
 
 /// <summary>The end-to-end tests on real nodes. To run one, use <c>./build.sh TestContainers --trials NAME</c>.</summary>
-[TestCaseOrderer(typeof(AsListed))]
+[TestCaseOrderer(typeof(ListOrderer))]
 public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper output) : IClassFixture<SharedCluster>
 {
     private const int SecondsPerWeightUnit = 5;
@@ -43,7 +43,7 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
         Assert.True(warnings is [], $"requests of ours are deprecated: {string.Join("; ", warnings)}");
 
         // The TestContainers target builds a row of its results table from this output line.
-        var observed = test.BeginsSettled ? $"{result.Saw} ({clusterOrigin})" : result.Saw;
+        var observed = test.ResetsCluster ? $"{result.Saw} ({clusterOrigin})" : result.Saw;
         var row = result with { Saw = observed, Seconds = result.Seconds ?? watch.Elapsed.TotalSeconds };
         output.WriteLine(JsonSerializer.Serialize(row, JsonSerializerOptions.Web));
     }
@@ -54,7 +54,7 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
         var tests = AllEndToEndTests.CiTests.Select(AllEndToEndTests.Find).ToList();
 
         Assert.Equal(["first-deployment-small"], tests.Select(test => test.Cluster).Distinct());
-        Assert.Empty(tests.Select(test => test.Needs).OfType<string>().Except(AllEndToEndTests.CiTests));
+        Assert.Empty(tests.Select(test => test.Prerequisite).OfType<string>().Except(AllEndToEndTests.CiTests));
     }
 
     /// <summary>A CI job has 30 minutes, and spends a third of that time compiling and preparing Docker and the images.</summary>
@@ -75,7 +75,7 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
     }
 
     /// <summary>Orders the tests so that tests that share a cluster run consecutively.</summary>
-    public sealed class AsListed : ITestCaseOrderer
+    public sealed class ListOrderer : ITestCaseOrderer
     {
         public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases) where T : notnull, ITestCase =>
             [.. testCases.OrderBy(test => PositionOf(test.Traits.GetValueOrDefault("Trial")?.Single()))];

@@ -12,13 +12,13 @@ using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd;
 
-/// <summary>Rolls that cannot go well, and blows from outside while one is under way.</summary>
+/// <summary>Rolls that cannot go well, and faults from outside while a roll is running.</summary>
 internal static class FailureTests
 {
-    private static readonly TimeSpan UntilEcsNotices = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan EcsDetectionDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>Step of a roll by the words its progress begins with, in the order they come.</summary>
-    private static readonly (string Step, string Words)[] Steps =
+    private static readonly (string Step, string ProgressText)[] Steps =
     [
         ("prepare", "keep the shard copies on"),
         ("stop", "stop "),
@@ -62,7 +62,7 @@ internal static class FailureTests
             var after = await lab.TasksBySlotAsync();
             var touched = before.Keys.Where(slot => after.GetValueOrDefault(slot) != before[slot]).ToList();
             Require(touched.Count == 1, $"{touched.Count} slots were touched: {string.Join(", ", touched)}");
-            Require(Revision(before[touched[0]]) == Revision(after[touched[0]]), "the touched slot does not run its earlier revision");
+            Require(RevisionOf(before[touched[0]]) == RevisionOf(after[touched[0]]), "the touched slot does not run its earlier revision");
             return new($"rolled back: {touched[0]} alone; {run.Failure!.Message.Split('\n')[0]}", Seconds: run.Roll!.Seconds);
         }
         finally
@@ -73,27 +73,27 @@ internal static class FailureTests
 
     private static async Task<EndToEndResult> VersionCannotStartAsync(Lab lab)
     {
-        var end = await HaltAtABrokenVersionAsync(lab);
-        Require(end.WayOut.Length > 0, "it names no way out");
+        var rollEnded = await HaltAtABrokenVersionAsync(lab);
+        Require(rollEnded.WayOut.Length > 0, "it names no way out");
         var health = await (await lab.ClientAsync()).HealthAsync(lab.Cancellation);
         var cluster = $"the cluster is {health.Status} with {health.NumberOfNodes} nodes";
         Require(health is { NumberOfNodes: 5, Status: not HealthStatus.Red }, cluster);
-        return new($"halted at {end.Report.Touched[0]}, {cluster}; way out: {end.WayOut}", Seconds: end.Report.Seconds);
+        return new($"halted at {rollEnded.Report.Touched[0]}, {cluster}; way out: {rollEnded.WayOut}", Seconds: rollEnded.Report.Seconds);
     }
 
     internal static async Task<RollEndedException> HaltAtABrokenVersionAsync(Lab lab)
     {
         const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
-        var usual = await TestImages.OfVersionAsync(Lab.DefaultVersion, lab.Cancellation);
-        await TestImages.MakeBrokenAsync(usual, image, lab.Cancellation);
+        var workingImage = await TestImages.OfVersionAsync(Lab.DefaultVersion, lab.Cancellation);
+        await TestImages.MakeBrokenAsync(workingImage, image, lab.Cancellation);
         try
         {
             var run = await lab.TryDeployAsync(lab.Settings with { ElasticsearchVersion = broken, BaseImage = image });
             Require(
                 run.Failure is RollEndedException { Report.Outcome: "halted" }, $"it ended otherwise: {run.Failure?.Message ?? "well"}");
-            var end = (RollEndedException)run.Failure!;
-            Require(end.Report.Touched.Count == 1, $"it touched {string.Join(", ", end.Report.Touched)}");
-            return end;
+            var rollEnded = (RollEndedException)run.Failure!;
+            Require(rollEnded.Report.Touched.Count == 1, $"it touched {string.Join(", ", rollEnded.Report.Touched)}");
+            return rollEnded;
         }
         finally
         {
@@ -101,48 +101,49 @@ internal static class FailureTests
         }
     }
 
-    // One roll, one blow for each kind of step, each only after the cluster has got over the last.
+    // One roll, one killed node for each kind of step, each only after the cluster has recovered from the last.
     private static async Task<EndToEndResult> KillNodeEachStepAsync(Lab lab)
     {
-        var struck = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        var blows = new List<Task>();
+        var killedSlotByStep = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var kills = new List<Task>();
         lab.SetNodeSetting("indices.recovery.max_concurrent_file_chunks: 3");
         var run = await lab.TryDeployAsync(onProgress: step =>
         {
-            var kind = Steps.FirstOrDefault(each => step.State.Contains(each.Words, StringComparison.Ordinal)).Step;
+            var kind = Steps.FirstOrDefault(each => step.State.Contains(each.ProgressText, StringComparison.Ordinal)).Step;
             if (
                 kind is null
                 || !step.Item.StartsWith("es-", StringComparison.Ordinal)
-                || struck.ContainsKey(kind)
-                || blows.Any(blow => !blow.IsCompleted))
+                || killedSlotByStep.ContainsKey(kind)
+                || kills.Any(kill => !kill.IsCompleted))
                 return;
             // A data node in the next zone: the step's own zone is down already, and the voters are what the other rules are for.
             var other = $"es-{(char)('a' + (step.Item[3] - 'a' + 1) % 3)}2";
-            struck[kind] = other;
-            blows.Add(StrikeAsync(kind, other));
+            killedSlotByStep[kind] = other;
+            kills.Add(KillNodeAsync(kind, other));
         });
-        await Task.WhenAll(blows);
+        await Task.WhenAll(kills);
         if (run.Failure is not null)
         {
             // Halted is an honest end; run again it must go on.
             run = await lab.MustDeployAsync();
         }
         Require(
-            struck.Count >= Steps.Length - 2,
-            $"only {struck.Count} kinds of steps were struck: {string.Join(", ", struck.Keys)}");
+            killedSlotByStep.Count >= Steps.Length - 2,
+            $"only {killedSlotByStep.Count} kinds of steps were struck: {string.Join(", ", killedSlotByStep.Keys)}");
         if (run.Proof is { } proof)
         {
             Require(proof.Proved, $"{proof}");
-            var told = run.Outcomes.Single(outcome => outcome.Stage == "RollService").Summary;
-            Require(told.Contains(proof.Seen, StringComparison.Ordinal), $"the result does not tell what was seen: {told}");
+            var summary = run.Outcomes.Single(outcome => outcome.Stage == "RollService").Summary;
+            Require(summary.Contains(proof.Seen, StringComparison.Ordinal), $"the result does not tell what was seen: {summary}");
         }
         return new(
-            $"{struck.Count} kinds of steps struck ({string.Join(", ", struck.Select(pair => $"{pair.Key}: {pair.Value}"))}); "
-                + $"{RollTests.Sets(run)}",
+            $"{killedSlotByStep.Count} kinds of steps struck "
+                + $"({string.Join(", ", killedSlotByStep.Select(pair => $"{pair.Key}: {pair.Value}"))}); "
+                + $"{RollTests.FormatSets(run)}",
             run.Proof,
             run.Roll!.Seconds);
 
-        async Task StrikeAsync(string kind, string slot)
+        async Task KillNodeAsync(string kind, string slot)
         {
             using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
             using var answer = await http.PostAsync($"{lab.Settings.LocalEndpoint}/_quorum/nodes/{slot}/kill", null);
@@ -150,12 +151,12 @@ internal static class FailureTests
             // The node is down anyway, so the next step of this kind is struck.
             if (answer.StatusCode == HttpStatusCode.Conflict)
             {
-                struck.TryRemove(kind, out _);
+                killedSlotByStep.TryRemove(kind, out _);
                 return;
             }
 
             answer.EnsureSuccessStatusCode();
-            await lab.Clock.Delay(UntilEcsNotices, lab.Cancellation);
+            await lab.Clock.Delay(EcsDetectionDelay, lab.Cancellation);
             await lab.UntilAsync(() => HasAHealthyTaskAsync(lab, slot));
         }
     }
@@ -172,12 +173,12 @@ internal static class FailureTests
     private static async Task<EndToEndResult> OtherNodeIdAsync(Lab lab)
     {
         // The entry point itself refuses a path that somebody configured, so it is the one that errs.
-        const string entryPoint = EntryPointFiles.Script, right = "path.data=$data\"", wrong = "path.data=$data/elsewhere\"";
+        const string entryPoint = EntryPointFiles.Script, correctPath = "path.data=$data\"", wrongPath = "path.data=$data/elsewhere\"";
         var before = await RollTests.NodeIdsAsync(lab);
         var copy = Path.Combine(lab.Settings.ImageFolder, entryPoint);
         var script = Encoding.UTF8.GetString(EntryPointFiles.Read(entryPoint));
-        Assert.Contains(right, script);
-        File.WriteAllText(copy, script.Replace(right, wrong));
+        Assert.Contains(correctPath, script);
+        File.WriteAllText(copy, script.Replace(correctPath, wrongPath));
         DeployRun halted;
         try
         {
@@ -199,7 +200,7 @@ internal static class FailureTests
 
     private static async Task<EndToEndResult> EcsAloneAsync(Lab lab)
     {
-        var good = await File.ReadAllTextAsync(lab.ConfigPath);
+        var originalConfig = await File.ReadAllTextAsync(lab.ConfigPath);
         lab.ConfigureRecovery("60mb");
         var before = await lab.TasksBySlotAsync();
         await lab.MustDeployAsync();
@@ -207,41 +208,41 @@ internal static class FailureTests
         string[] voters = ["es-b1", "es-c1"];
         foreach (var slot in voters) await lab.InjectFaultAsync(slot, "cut");
         // What is wrong with them ends with their tasks.
-        var healing = new SynchronousProgress<StageProgress>(step =>
+        var healOnRestart = new SynchronousProgress<StageProgress>(step =>
         {
             if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
             foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
                 healed.GetOrAdd(slot, _ => lab.InjectFaultAsync(slot, "heal"));
         });
         var rollback = await lab.OnClusterAsync(
-            (context, cluster) => new RollbackCommand(EcsAlone: true).RollOnAsync(context, cluster, healing, lab.Cancellation));
+            (context, cluster) => new RollbackCommand(EcsAlone: true).RollOnAsync(context, cluster, healOnRestart, lab.Cancellation));
         var report = rollback.Value.Report!;
         await Task.WhenAll(healed.Values);
         Require(healed.Count == voters.Length, "a slot that was cut off was not restarted");
         var after = await lab.TasksBySlotAsync();
-        Require(before.All(slot => Revision(after[slot.Key]) == Revision(slot.Value)), "a slot does not run its earlier revision");
+        Require(before.All(slot => RevisionOf(after[slot.Key]) == RevisionOf(slot.Value)), "a slot does not run its earlier revision");
 
-        // The next trial shares the cluster, and could deploy nothing beside the rejected change.
-        await File.WriteAllTextAsync(lab.ConfigPath, good);
+        // The next test shares the cluster, and could deploy nothing beside the rejected change.
+        await File.WriteAllTextAsync(lab.ConfigPath, originalConfig);
         return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);
     }
 
     private static async Task<EndToEndResult> NoAnswerAsync(Lab lab)
     {
         var slots = (await lab.TasksBySlotAsync()).Keys.Order(StringComparer.Ordinal).ToList();
-        var said = new List<string>();
-        foreach (var (stopped, words) in new[] { (["es-b1", "es-c1"], "there is no elected master"), (slots, "no") })
+        var messages = new List<string>();
+        foreach (var (stopped, reason) in new[] { (["es-b1", "es-c1"], "there is no elected master"), (slots, "no") })
         {
             await lab.StopAsync([.. stopped]);
             await lab.MustDeployAsync();
             // Before the roll, or at its first look when the master left only then.
-            said.Add(lab.ProgressMessages.FirstOrDefault(line =>
-                line.Contains($"does not respond: {words}", StringComparison.Ordinal)
-                || line.Contains($"cannot be read: {words}", StringComparison.Ordinal))
+            messages.Add(lab.ProgressMessages.FirstOrDefault(line =>
+                line.Contains($"does not respond: {reason}", StringComparison.Ordinal)
+                || line.Contains($"cannot be read: {reason}", StringComparison.Ordinal))
                 ?? throw new GuaranteeViolatedException($"it did not say so: {string.Join("; ", lab.ProgressMessages)}"));
         }
         Require((await lab.TasksBySlotAsync()).Count == slots.Count, "a slot runs no task");
-        return new(string.Join("; ", said));
+        return new(string.Join("; ", messages));
     }
 
     private static async Task<EndToEndResult> KillRunnerAsync(Lab lab)
@@ -258,40 +259,40 @@ internal static class FailureTests
         lab.ConfigureRecovery("75mb");
         var before = await lab.TasksBySlotAsync();
         var pid = lab.Copy.CloudPid!.Value;
-        IReadOnlyDictionary<string, string>? half = null;
-        using var gone = new CancellationTokenSource();
+        IReadOnlyDictionary<string, string>? midRollTasks = null;
+        using var cloudKilled = new CancellationTokenSource();
         try
         {
-            await lab.TryDeployAsync(ctrlC: gone.Token, onProgress: step =>
+            await lab.TryDeployAsync(ctrlC: cloudKilled.Token, onProgress: step =>
             {
-                if (half is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
-                half = lab.TasksBySlotAsync().GetAwaiter().GetResult();
+                if (midRollTasks is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
+                midRollTasks = lab.TasksBySlotAsync().GetAwaiter().GetResult();
                 using var process = Process.GetProcessById(pid);
                 process.Kill();
                 process.WaitForExit();
-                gone.Cancel();
+                cloudKilled.Cancel();
             });
         }
-        catch (OperationCanceledException) when (half is not null)
+        catch (OperationCanceledException) when (midRollTasks is not null)
         {
             // the run that saw it go
         }
-        Require(half is not null, "the roll never came to zone b");
-        return await RerunAsync(lab, before, half!);
+        Require(midRollTasks is not null, "the roll never came to zone b");
+        return await RerunAsync(lab, before, midRollTasks!);
     }
 
-    /// <param name="half">What ran when the first run ended.</param>
+    /// <param name="midRollTasks">What ran when the first run ended.</param>
     private static async Task<EndToEndResult> RerunAsync(
-        Lab lab, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> half)
+        Lab lab, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> midRollTasks)
     {
         var run = await lab.MustDeployAsync();
         var after = await lab.TasksBySlotAsync();
         Require(after.Count == before.Count, "a slot runs no task");
-        Require(before.Keys.All(slot => Revision(after[slot]) != Revision(before[slot])), "a slot runs its old revision");
-        Require(half["es-a2"] == after["es-a2"], "es-a2 was good already and was restarted again");
-        Require(run.Roll!.Sets.Sum(set => set.Count) == before.Count, $"it does not tell the whole roll: {RollTests.Sets(run)}");
-        return new($"both runs: {RollTests.Sets(run)}; every slot on its new revision", run.Proof, run.Roll.Seconds);
+        Require(before.Keys.All(slot => RevisionOf(after[slot]) != RevisionOf(before[slot])), "a slot runs its old revision");
+        Require(midRollTasks["es-a2"] == after["es-a2"], "es-a2 was good already and was restarted again");
+        Require(run.Roll!.Sets.Sum(set => set.Count) == before.Count, $"it does not tell the whole roll: {RollTests.FormatSets(run)}");
+        return new($"both runs: {RollTests.FormatSets(run)}; every slot on its new revision", run.Proof, run.Roll.Seconds);
     }
 
-    private static string Revision(string task) => task[(task.LastIndexOf('/') + 1)..];
+    private static string RevisionOf(string task) => task[(task.LastIndexOf('/') + 1)..];
 }

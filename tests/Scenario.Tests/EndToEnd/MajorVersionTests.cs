@@ -25,13 +25,13 @@ internal static class MajorVersionTests
 
     public static readonly IReadOnlyList<EndToEndTest> Upgrade =
     [
-        new("first-deployment-8.19", "three nodes of 8.19.21 form one cluster", RollTests.FirstAsync),
+        new("first-deployment-8.19", "three nodes of 8.19.21 form one cluster", RollTests.FirstDeployAsync),
         new("upgrade-8.19-9.5", "8.19.21 → 9.5.3, taken up again after its canary failed: the write proof holds", UpgradeAsync),
-        new("refuse-9.5-8.19", "9.5.3 → 8.19.21 is refused before anything changes", RollTests.RefusedAsync(Lab.DefaultVersion))
+        new("refuse-9.5-8.19", "9.5.3 → 8.19.21 is refused before anything changes", RollTests.RefusedVersionTest(Lab.DefaultVersion))
         {
-            Needs = "upgrade-8.19-9.5",
+            Prerequisite = "upgrade-8.19-9.5",
         },
-        new("upgraded-day", "cluster/, a snapshot and daily commands on 9.5", RunDailyCommandsAsync) { Needs = "upgrade-8.19-9.5" },
+        new("upgraded-day", "cluster/, a snapshot and daily commands on 9.5", RunDailyCommandsAsync) { Prerequisite = "upgrade-8.19-9.5" },
     ];
 
     private static async Task<EndToEndResult> RunDailyCommandsAsync(Lab lab)
@@ -58,7 +58,7 @@ internal static class MajorVersionTests
         await UpgradeFailures.FillOtherNodesAsync(await lab.ClientAsync(), canary, lab.Cancellation);
 
         lab.RemoveNodeSetting("no.such.setting");
-        var upgraded = await RollTests.UpgradeAsync(Lab.NextMajor)(lab);
+        var upgraded = await RollTests.UpgradeTest(Lab.NextMajor)(lab);
         return upgraded with { Saw = $"halted at {canary}, then {upgraded.Saw}" };
     }
 }

@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.EndToEnd;
 internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
 {
     private const string Alias = "shop-books", OldIndex = "shop-books-1", NewIndex = "shop-books-2";
-    private const string Book = """'{"title":"Emma"}'""", Write = $"es POST {Alias}/_doc {Book}";
+    private const string Book = """'{"title":"Emma"}'""", WriteCommand = $"es POST {Alias}/_doc {Book}";
 
     public static readonly EndToEndTest EndToEndCase =
         new("change-a-mapping", "an application may follow the page to each of its ends", RunAsync);
@@ -26,14 +26,15 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
         var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = lab.OnClusterAsync(
             (context, cluster) =>
-                new ConnectCommand($"{port}", "shop").RunOnAsync(context, cluster, say: OnOutputLine, cancellation: disconnect.Token));
+                new ConnectCommand($"{port}", "shop")
+                    .RunOnAsync(context, cluster, onMessage: OnOutputLine, cancellation: disconnect.Token));
         try
         {
             await await Task.WhenAny(connect, connected.Task);
             var page = new MappingPageEndToEnd(lab, port);
-            await page.FollowAsync(OldIndex, lastLineText: "\"remove\"", writeIndex: NewIndex);
-            await page.FollowAsync(Alias, lastLineText: "remove_index", writeIndex: NewIndex);
-            await page.FollowAsync(OldIndex, lastLineText: "blocks.write", writeIndex: OldIndex);
+            await page.RunPageCommandsAsync(OldIndex, lastLineText: "\"remove\"", writeIndex: NewIndex);
+            await page.RunPageCommandsAsync(Alias, lastLineText: "remove_index", writeIndex: NewIndex);
+            await page.RunPageCommandsAsync(OldIndex, lastLineText: "blocks.write", writeIndex: OldIndex);
         }
         finally
         {
@@ -49,14 +50,14 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
         }
     }
 
-    private async Task FollowAsync(string source, string lastLineText, string writeIndex)
+    private async Task RunPageCommandsAsync(string source, string lastLineText, string writeIndex)
     {
         await MustAsync($"es PUT {source}/_doc/1 {Book}");
         if (source != Alias) await MustAsync($"es PUT {source}/_alias/{Alias}");
 
         var beforeReindex = _lines[1..Array.IndexOf(_lines, LineWith("_reindex"))];
         foreach (var line in beforeReindex) await MustAsync(line.Replace(OldIndex, source));
-        Assert.Contains("cluster_block_exception", (await RunInShellAsync(Write)).Output);
+        Assert.Contains("cluster_block_exception", (await RunInShellAsync(WriteCommand)).Output);
         Assert.Contains("Emma", await MustAsync($"es GET {Alias}/_search"));
 
         // The test images lack the reindex module, so the test copies the document itself.
@@ -64,7 +65,7 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
         Assert.Contains("\"count\":1,", await MustAsync(LineWith("_count")));
 
         await MustAsync(LineWith(lastLineText));
-        Assert.Contains($"\"_index\":\"{writeIndex}\"", await MustAsync(Write));
+        Assert.Contains($"\"_index\":\"{writeIndex}\"", await MustAsync(WriteCommand));
         await MustAsync($"es DELETE '{OldIndex},{NewIndex}?ignore_unavailable=true'");
     }
 
@@ -79,7 +80,7 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
 
     private Task<ProcessResult> RunInShellAsync(string line)
     {
-        var function = LineWith("es()").Replace("CLUSTER", lab.Settings.ClusterName).Replace(":9200", $":{port}");
-        return ProcessRun.RunAsync(ProcessRun.Start("sh", lab.Root, ["-c", $"{function}\n{line}"], null));
+        var shellFunction = LineWith("es()").Replace("CLUSTER", lab.Settings.ClusterName).Replace(":9200", $":{port}");
+        return ProcessRun.RunAsync(ProcessRun.Start("sh", lab.Root, ["-c", $"{shellFunction}\n{line}"], null));
     }
 }

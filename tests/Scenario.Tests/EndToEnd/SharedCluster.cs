@@ -15,7 +15,7 @@ public sealed class SharedCluster : IAsyncDisposable
     private readonly OrderedDictionary<string, bool> _passedByTest = [];
     private Lab? _lab;
     private string? _cluster;
-    private SettledState? _baseline;
+    private BaselineState? _baseline;
     private PosixSignalRegistration? _onSigterm;
     private Task? _removal;
 
@@ -24,17 +24,18 @@ public sealed class SharedCluster : IAsyncDisposable
     internal async Task<string> PrepareAsync(EndToEndTest test)
     {
         Require(_removal is null, "the run was ended");
-        var whyNew = await ResetOrExplainAsync(test);
-        if (whyNew is not null) await OpenAsync(test);
+        var recreateReason = await ResetOrExplainAsync(test);
+        if (recreateReason is not null) await OpenAsync(test);
 
         await RunPrerequisitesAsync(test);
-        return $"{_lab!.Settings.ElasticsearchVersion}, {(whyNew is null ? "the cluster of the day before" : $"a new cluster: {whyNew}")}";
+        return $"{_lab!.Settings.ElasticsearchVersion}, "
+            + $"{(recreateReason is null ? "the cluster of the day before" : $"a new cluster: {recreateReason}")}";
     }
 
     internal async Task<EndToEndResult> RunAsync(EndToEndTest test)
     {
         _passedByTest[test.Name] = false;
-        _lab!.Begin(TestTimeLimit);
+        _lab!.BeginScenario(TestTimeLimit);
         var result = await test.Run(_lab);
         _passedByTest[test.Name] = true;
         return result;
@@ -53,7 +54,7 @@ public sealed class SharedCluster : IAsyncDisposable
     private async Task<string?> ResetOrExplainAsync(EndToEndTest test)
     {
         if (_cluster != test.Cluster) return "the first of its shape";
-        if (!test.BeginsSettled) return null;
+        if (!test.ResetsCluster) return null;
 
         return await _baseline!.ResetAsync(previousTestFailed: !_passedByTest.Last().Value, test.KeepsStreams);
     }
@@ -67,7 +68,7 @@ public sealed class SharedCluster : IAsyncDisposable
         _onSigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => CloseOnSigterm());
         foreach (var step in test.Shape.Steps) await step.Take(_lab);
         _baseline = new(_lab);
-        if (test.BeginsSettled) await _baseline.CaptureAsync();
+        if (test.ResetsCluster) await _baseline.CaptureAsync();
         _cluster = test.Cluster;
     }
 
@@ -79,9 +80,9 @@ public sealed class SharedCluster : IAsyncDisposable
 
     private async Task RunPrerequisitesAsync(EndToEndTest test)
     {
-        if (test.Needs is null) return;
+        if (test.Prerequisite is null) return;
 
-        var prerequisite = AllEndToEndTests.Find(test.Needs);
+        var prerequisite = AllEndToEndTests.Find(test.Prerequisite);
         await RunPrerequisitesAsync(prerequisite);
         if (!_passedByTest.ContainsKey(prerequisite.Name)) await RunAsync(prerequisite);
         Require(_passedByTest[prerequisite.Name], $"it was not run, because {prerequisite.Name} failed");

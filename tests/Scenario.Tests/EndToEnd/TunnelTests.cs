@@ -19,11 +19,11 @@ internal static class TunnelTests
         var commandsBefore = await CountCommandsAsync(lab);
         lab.ConfigureRecovery("85mb");
         var run = await lab.MustDeployAsync(lab.Settings with { Access = "ssm", SessionPlugin = plugin });
-        var proof = RollTests.Proved(run);
+        var proof = RollTests.RequireProof(run);
 
         var commands = await CountCommandsAsync(lab) - commandsBefore;
         Require(commands == 0, $"{commands} requests went by RunCommand instead of the tunnel");
-        return new(RollTests.Sets(run), proof, run.Roll!.Seconds);
+        return new(RollTests.FormatSets(run), proof, run.Roll!.Seconds);
     }
 
     private static async Task<int> CountCommandsAsync(Lab lab)

@@ -24,7 +24,7 @@ public sealed class VerdictsOfANodeTests(ITestOutputHelper output)
         var run = new VerdictRun(client, DefinitionValidators.Name, IntFromEnvironment("QUORUM_NODE_SEED", 1));
         await run.RunAsync(IntFromEnvironment("QUORUM_NODE_ROUNDS", 200), TestContext.Current.CancellationToken);
 
-        foreach (var line in run.Differences.Concat(run.LeftToDeploy).Prepend(run.Summary)) output.WriteLine(line);
+        foreach (var line in run.Differences.Concat(run.RefusedOnlyByDeploy).Prepend(run.Summary)) output.WriteLine(line);
         Assert.Empty(run.Differences);
     }
 

@@ -57,13 +57,13 @@ internal static class BrokenRestoreFailures
         })
         {
             OnRealNodes = true,
-            Prints = ["problem: .*(restore of notes|RestoreData).* is not finished", @"Finish the repair of notes\["],
+            ExpectedOutput = ["problem: .*(restore of notes|RestoreData).* is not finished", @"Finish the repair of notes\["],
             FinalChecks = RequireRepairedAsync,
         },
         new("released-refill", "an earlier release died in a refill, and a client has written since", SimulateInterruptedRepairAsync)
         {
             OnRealNodes = true,
-            Prints = ["problem: the restore of notes is not finished"],
+            ExpectedOutput = ["problem: the restore of notes is not finished"],
             FinalChecks = async lab =>
             {
                 await new WatchedIndex(lab, Notes).RequireDocumentsAsync();

@@ -20,7 +20,7 @@ internal static class ClusterFailures
         })
         {
             OnRealNodes = true,
-            NeverPrints =
+            ForbiddenOutput =
             [
                 "in time|the request timed out",
                 "problem: .*(does not start|cannot join|has not joined)",
@@ -31,14 +31,15 @@ internal static class ClusterFailures
         {
             Runbook = "slot-will-not-start",
             OnRealNodes = true,
-            Prints = ["No slot was touched, because es-a1 runs, but cannot join", "why: its volume es-a1-data holds the data of cluster"],
-            NeverPrints = [Password],
+            ExpectedOutput =
+                ["No slot was touched, because es-a1 runs, but cannot join", "why: its volume es-a1-data holds the data of cluster"],
+            ForbiddenOutput = [Password],
         },
         new("masters-deleted", "Destroy deleted only the masters' volumes, and Deploy makes a new cluster", DeleteMastersAsync)
         {
             Parameters = [("SlotsPerZone", "2")],
-            Prints = ["problem: the data on es-a2-data.* belongs to an earlier cluster"],
-            NeverPrints = ["there is no data yet", "WipeSlot"],
+            ExpectedOutput = ["problem: the data on es-a2-data.* belongs to an earlier cluster"],
+            ForbiddenOutput = ["there is no data yet", "WipeSlot"],
         },
         new("voters-down", "two voters are stopped, and the third node restarts", async lab =>
         {
@@ -47,8 +48,8 @@ internal static class ClusterFailures
             await lab.UntilAsync(status => Lab.Slots(status).Last().TaskStatus == "RUNNING");
         })
         {
-            Prints = ["problem: es-a1, es-b1 stopped, and there is no master", "copies unknown"],
-            NeverPrints = [Password],
+            ExpectedOutput = ["problem: es-a1, es-b1 stopped, and there is no master", "copies unknown"],
+            ForbiddenOutput = [Password],
         },
         new("red", "a slot is stopped, and an index has no replica", async lab =>
         {
@@ -58,10 +59,10 @@ internal static class ClusterFailures
         })
         {
             Runbook = "red",
-            ByHand = [("number_of_replicas", lab => lab.SendAsync("PUT", "/notes/_settings", """{"index.number_of_replicas":1}"""))],
-            Prints = [@"without a primary: notes\[\d\]", "problem: es-b1 stopped"],
-            NeverPrints = ["RestoreData"],
-            Documents = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
+            ManualSteps = [("number_of_replicas", lab => lab.SendAsync("PUT", "/notes/_settings", """{"index.number_of_replicas":1}"""))],
+            ExpectedOutput = [@"without a primary: notes\[\d\]", "problem: es-b1 stopped"],
+            ForbiddenOutput = ["RestoreData"],
+            ExpectedDocuments = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
         },
         new("quorum-lost", "two of three masters have lost their volumes", async lab =>
         {
@@ -71,8 +72,8 @@ internal static class ClusterFailures
         {
             Runbook = "quorum-lost",
             OnRealNodes = true,
-            Prints = ["problem: the quorum is permanently lost", @"2 of 3 masters .*\(es-a1, es-b1\)"],
-            NeverPrints = [Password, "master none +0 copies"],
+            ExpectedOutput = ["problem: the quorum is permanently lost", @"2 of 3 masters .*\(es-a1, es-b1\)"],
+            ForbiddenOutput = [Password, "master none +0 copies"],
             FinalChecks = lab => Task.Run(() => Require(
                 Directory.GetDirectories(lab.PathOf(".nuke/temp/local/local/volumes/es-c1")).Length > 0, "the surviving volume is gone")),
         },
@@ -85,9 +86,9 @@ internal static class ClusterFailures
             Runbook = "disk-full",
             OnRealNodes = true,
             // A real node's volume is a local folder that cannot grow, so the test frees space instead.
-            ByHand = [("set VolumeSize", lab => lab.IsReal ? lab.InjectFaultAsync("es-a1", "free") : Task.CompletedTask)],
-            Prints = ["problem: these indices are read-only and reject writes with 429: .*books", "set VolumeSize to 40 in"],
-            NeverPrints = ["VolumeSize to 80"],
+            ManualSteps = [("set VolumeSize", lab => lab.IsReal ? lab.InjectFaultAsync("es-a1", "free") : Task.CompletedTask)],
+            ExpectedOutput = ["problem: these indices are read-only and reject writes with 429: .*books", "set VolumeSize to 40 in"],
+            ForbiddenOutput = ["VolumeSize to 80"],
             FinalChecks = lab => lab.UntilAsync(async () => !await IsReadOnlyAsync(lab)),
         },
         new("zone-lost", "a zone is away for a while", async lab =>
@@ -101,8 +102,8 @@ internal static class ClusterFailures
         })
         {
             Runbook = "zone-lost",
-            ByHand = [("expects the zone to recover", lab => lab.CallCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
-            Prints = ["problem: no instance for es-c1", "set \"fallbackInstanceTypes\": "],
+            ManualSteps = [("expects the zone to recover", lab => lab.CallCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
+            ExpectedOutput = ["problem: no instance for es-c1", "set \"fallbackInstanceTypes\": "],
         },
         new("volume-damaged", "a slot's volume does not mount on its next instance", async lab =>
         {
@@ -112,8 +113,8 @@ internal static class ClusterFailures
         })
         {
             Runbook = "slot-lost",
-            Prints = ["problem: es-c1 cannot use its volume", "the volume is kept with the tag quorum:former-slot"],
-            NeverPrints = ["no instance", "is still waiting for a new instance"],
+            ExpectedOutput = ["problem: es-c1 cannot use its volume", "the volume is kept with the tag quorum:former-slot"],
+            ForbiddenOutput = ["no instance", "is still waiting for a new instance"],
         },
     ];
 

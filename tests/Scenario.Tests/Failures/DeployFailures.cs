@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Failures;
 /// <summary>Scenarios in which a deployment goes wrong.</summary>
 internal static class DeployFailures
 {
-    private const string Change = "indices.recovery.max_bytes_per_sec: 71mb";
+    private const string ChangedSetting = "indices.recovery.max_bytes_per_sec: 71mb";
 
     public static readonly FailureScenario[] All =
     [
@@ -18,31 +18,31 @@ internal static class DeployFailures
         {
             Runbook = "wrong-deploy",
             FirstCommand = "Rollback",
-            Prints = ["Rollback +Changed", "revert or correct the change in the repository"],
+            ExpectedOutput = ["Rollback +Changed", "revert or correct the change in the repository"],
         },
         new("runner-died", "a runner dies while a slot is stopped, and its lock stays", KillRunnerAsync)
         {
             Runbook = "runner-died",
-            ByHand = [("wait", lab => lab.Clock.Delay(new LockPolicy().Expiry, lab.Cancellation))],
-            Prints = ["problem: a change is under way\nwhy: .*the latest unfinished command is Deploy", "also: es-a1 stopped"],
+            ManualSteps = [("wait", lab => lab.Clock.Delay(new LockPolicy().Expiry, lab.Cancellation))],
+            ExpectedOutput = ["problem: a change is under way\nwhy: .*the latest unfinished command is Deploy", "also: es-a1 stopped"],
         },
         new("roll-cancelled", "Ctrl+C interrupts a roll halfway", lab =>
         {
-            lab.SetNodeSetting(Change);
+            lab.SetNodeSetting(ChangedSetting);
             return lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
         })
         {
-            Prints = ["cancelled between two steps|The command was interrupted", "problem: .*(stopped|not finished)"],
+            ExpectedOutput = ["cancelled between two steps|The command was interrupted", "problem: .*(stopped|not finished)"],
         },
         new("stuck-roll", "an index wants more copies than there are nodes, so a roll waits for green", async lab =>
         {
             await SetReplicasAsync(lab, 3);
-            lab.SetNodeSetting(Change);
+            lab.SetNodeSetting(ChangedSetting);
             await lab.RunAsync("Deploy", interruptAt: "waiting because of rule green");
         })
         {
             Runbook = "stuck-roll",
-            Prints = [@"problem: copies of books\[\d\] are unassigned"],
+            ExpectedOutput = [@"problem: copies of books\[\d\] are unassigned"],
             FinalChecks = lab => lab.MustAsync("Deploy"),
         },
         new("version-fails", "the first slot does not start with a new version", lab =>
@@ -53,8 +53,8 @@ internal static class DeployFailures
         })
         {
             Runbook = "failed-upgrade",
-            ByHand = [("correct the cause", lab => Task.Run(() => lab.RemoveNodeSetting("no.such.setting")))],
-            Prints = [@"problem: es-\w+ does not start\nwhy: .*no\.such\.setting"],
+            ManualSteps = [("correct the cause", lab => Task.Run(() => lab.RemoveNodeSetting("no.such.setting")))],
+            ExpectedOutput = [@"problem: es-\w+ does not start\nwhy: .*no\.such\.setting"],
         },
         new("lost-state", "the embedded AWS's journal is damaged", async lab =>
         {
@@ -63,13 +63,13 @@ internal static class DeployFailures
         })
         {
             Runbook = "lost-state",
-            Prints = ["journal is damaged"],
+            ExpectedOutput = ["journal is damaged"],
         },
     ];
 
     private static Task KillRunnerAsync(Lab lab)
     {
-        lab.SetNodeSetting(Change);
+        lab.SetNodeSetting(ChangedSetting);
         var runner = new Runner();
         return runner.RunAsync(() => lab.RunAsync(["Deploy"], new() { OnOutput = KillOnceASlotIsDown }));
 

@@ -40,16 +40,16 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     public Shape Shape => Shape.WithBooks.With(Parameters);
 
     /// <summary>Whether the scenario runs an entire property test. <c>Test</c> leaves such slow scenarios to CI.</summary>
-    public bool IsLong { get; init; }
+    public bool IsSlow { get; init; }
 
     /// <summary>The reason why the scenario needs real processes, or null if it can run in memory.</summary>
-    public string? NeedsProcess { get; init; }
+    public string? WhyNeedsProcess { get; init; }
 
     /// <summary>The follower's first command.</summary>
     public string FirstCommand { get; init; } = "Status";
 
     /// <summary>Manual steps. Each step runs once, when the advice being followed contains its words.</summary>
-    public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
+    public (string Words, Func<Lab, Task> Do)[] ManualSteps { get; init; } = [];
 
     /// <summary>Phrases that mark advice which does not apply to this scenario. The follower skips lines that contain them.</summary>
     public string[] SkippedAdvice { get; init; } = [];
@@ -58,16 +58,16 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     public bool RunsOnlyFirstCommand { get; init; }
 
     /// <summary>A callback that runs before each of the follower's commands, e.g. to check the cluster before a confirmation.</summary>
-    public Func<Lab, string, Task>? BeforeEach { get; init; }
+    public Func<Lab, string, Task>? BeforeEachCommand { get; init; }
 
     /// <summary>Regular expressions that must all match the output, which includes the output of the set-up.</summary>
-    public string[] Prints { get; init; } = [];
+    public string[] ExpectedOutput { get; init; } = [];
 
     /// <summary>Regular expressions that must not match the output.</summary>
-    public string[] NeverPrints { get; init; } = [];
+    public string[] ForbiddenOutput { get; init; } = [];
 
     /// <summary>The number of documents that each index must have at the end.</summary>
-    public (string Index, int Count)[] Documents { get; init; } = [(Lab.Books, Lab.BookCount)];
+    public (string Index, int Count)[] ExpectedDocuments { get; init; } = [(Lab.Books, Lab.BookCount)];
 
     /// <summary>Additional checks of the final state.</summary>
     public Func<Lab, Task>? FinalChecks { get; init; }
@@ -77,7 +77,7 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     /// <remarks>The output is saved in <c>artifacts/bad-days</c>.</remarks>
     public async Task<string> RunAsync(Lab lab)
     {
-        lab.Begin(TimeLimit);
+        lab.BeginScenario(TimeLimit);
         try
         {
             await SetUp(lab);
@@ -85,16 +85,17 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
             var followed = await new SimulatedOperator(lab, this).FollowAdviceAsync();
             await RequireRecoveredAsync(lab);
             await RequireSymptomAsync(lab, isExpected: false);
-            return $"{string.Join(" → ", followed)}: green, {Documents.Sum(index => index.Count)} documents";
+            return $"{string.Join(" → ", followed)}: green, {ExpectedDocuments.Sum(index => index.Count)} documents";
         }
         catch (Exception failure)
         {
-            throw new GuaranteeViolatedException($"{(failure is GuaranteeViolatedException ? failure.Message : failure)}\n{lab.Printed}");
+            throw new GuaranteeViolatedException(
+                $"{(failure is GuaranteeViolatedException ? failure.Message : failure)}\n{lab.Transcript}");
         }
         finally
         {
             var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "bad-days"));
-            File.WriteAllText(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Printed);
+            File.WriteAllText(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Transcript);
         }
     }
 
@@ -109,9 +110,9 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
 
     private async Task RequireRecoveredAsync(Lab lab)
     {
-        foreach (var pattern in Prints) Require(Regex.IsMatch(lab.Printed, pattern), $"nothing printed matches: {pattern}");
-        foreach (var pattern in NeverPrints)
-            Require(!Regex.IsMatch(lab.Printed, pattern), $"it printed: {Regex.Match(lab.Printed, pattern)}");
+        foreach (var pattern in ExpectedOutput) Require(Regex.IsMatch(lab.Transcript, pattern), $"nothing printed matches: {pattern}");
+        foreach (var pattern in ForbiddenOutput)
+            Require(!Regex.IsMatch(lab.Transcript, pattern), $"it printed: {Regex.Match(lab.Transcript, pattern)}");
         // ECS completes a deployment only at the node's next health check, which runs every 30 seconds on a real node.
         var status = lab.IsReal ? await lab.UntilAsync(current => current.Deployments is []) : await lab.StatusAsync();
         var statusText = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
@@ -121,7 +122,7 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
         var quorumIndices = (await client.IndexSettingsAsync(lab.Cancellation)).Select(index => index.Name)
             .Where(name => name.StartsWith("quorum-", StringComparison.Ordinal)).ToList();
         Require(quorumIndices is [], $"indices are left behind: {string.Join(", ", quorumIndices)}");
-        foreach (var (index, count) in Documents)
+        foreach (var (index, count) in ExpectedDocuments)
         {
             await client.RefreshAsync(index, lab.Cancellation);
             var found = await client.CountAsync(index, lab.Cancellation);

@@ -18,7 +18,7 @@ public sealed class FailureScenarioTests
     public async Task Scenario_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
     {
         var scenario = FindByName(name);
-        await using var lab = await Lab.OpenAsync(scenario.Shape, scenario.NeedsProcess is null ? LabMode.Memory : LabMode.Process);
+        await using var lab = await Lab.OpenAsync(scenario.Shape, scenario.WhyNeedsProcess is null ? LabMode.Memory : LabMode.Process);
 
         await scenario.RunAsync(lab);
     }
@@ -54,7 +54,7 @@ public sealed class FailureScenarioTests
     private static string TierOf(FailureScenario scenario, int row)
     {
         var fallbackTier = Tier.EveryNth(Tier.Ci, row, 2);
-        return scenario is { NeedsProcess: null, IsLong: false } ? Tier.EveryNth(Tier.EveryCommit, row, 8, fallbackTier) : fallbackTier;
+        return scenario is { WhyNeedsProcess: null, IsSlow: false } ? Tier.EveryNth(Tier.EveryCommit, row, 8, fallbackTier) : fallbackTier;
     }
 
     private static FailureScenario FindByName(string name) => FailureScenario.All.Single(scenario => scenario.Name == name);

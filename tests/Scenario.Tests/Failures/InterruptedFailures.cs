@@ -20,8 +20,8 @@ internal static class InterruptedFailures
         new("rollback-interrupted", "Ctrl+C after the first slot of a Rollback", InterruptRollbackAsync)
         {
             OnRealNodes = true,
-            Prints = [@"problem: Rollback is not finished\nwhy: .* begun by", "takes over the unfinished Rollback"],
-            NeverPrints = [@"→ \./build\.sh Deploy"],
+            ExpectedOutput = [@"problem: Rollback is not finished\nwhy: .* begun by", "takes over the unfinished Rollback"],
+            ForbiddenOutput = [@"→ \./build\.sh Deploy"],
             FinalChecks = async lab =>
             {
                 await RequireGoodRevisionsAsync(lab, "the interrupted Rollback");
@@ -39,7 +39,7 @@ internal static class InterruptedFailures
         })
         {
             FirstCommand = "Rollback",
-            Prints =
+            ExpectedOutput =
             [
                 "Nothing was changed, because Rollback is not finished",
                 "would abandon the unfinished Rollback",
@@ -53,7 +53,7 @@ internal static class InterruptedFailures
             await lab.MustAsync("Deploy");
         })
         {
-            Prints = ["warning: RotateSecrets is still not finished", "problem: a rotation is not finished"],
+            ExpectedOutput = ["warning: RotateSecrets is still not finished", "problem: a rotation is not finished"],
             FinalChecks = RequireOneRotationAsync,
         },
         new("drill-died", "the runner of a drill dies while a node is paused", async lab =>
@@ -65,11 +65,11 @@ internal static class InterruptedFailures
             await lab.UntilAsync(status => !Lab.IsGreenAndComplete(status));
         })
         {
-            Prints = ["problem: Drill --drill-kind pause .* is not finished", "cleaned up after the interrupted drill"],
+            ExpectedOutput = ["problem: Drill --drill-kind pause .* is not finished", "cleaned up after the interrupted drill"],
         },
         new("nothing-begun", "commands are refused, or only say what they would do", RunRefusedCommandsAsync)
         {
-            NeverPrints = ["is not finished", "problem:"],
+            ForbiddenOutput = ["is not finished", "problem:"],
         },
     ];
 
@@ -85,7 +85,7 @@ internal static class InterruptedFailures
 
     private static async Task RunRefusedCommandsAsync(Lab lab)
     {
-        string[] refused =
+        string[] refusedCommands =
         [
             "Destroy --confirm another-name",
             "WipeSlot --slot-to-wipe es-a1",
@@ -94,7 +94,7 @@ internal static class InterruptedFailures
             "RestoreDrill --drill-index nothing",
             "RestoreData --restore-snapshot nothing",
         ];
-        foreach (var command in refused)
+        foreach (var command in refusedCommands)
             Require(!(await lab.RunAsync(command)).Succeeded, $"{command} was not refused");
         await lab.MustAsync("RotateSecrets --dry-run");
 

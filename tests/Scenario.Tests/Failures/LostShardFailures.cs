@@ -24,7 +24,7 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            Prints = ["cannot be repaired in place: its mapping leaves fields out of _source"],
+            ExpectedOutput = ["cannot be repaired in place: its mapping leaves fields out of _source"],
             FinalChecks = async lab =>
             {
                 await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostShardState: null);
@@ -43,8 +43,8 @@ internal static class LostShardFailures
         {
             OnRealNodes = true,
             RunsOnlyFirstCommand = true,
-            Prints = [$"restored-2-{Notes} has the snapshot's documents already"],
-            Documents = [($"restored-{Notes}", 3)],
+            ExpectedOutput = [$"restored-2-{Notes} has the snapshot's documents already"],
+            ExpectedDocuments = [($"restored-{Notes}", 3)],
             FinalChecks = lab => new WatchedIndex(lab, Notes).RequireCopyAsync($"restored-2-{Notes}"),
         },
         new("external-versions", "a shard with versions, routing and vectors is lost after more writes", async lab =>
@@ -56,7 +56,7 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            Prints = [@"loses +every write and delete in notes\[.*, permanently", "and the index's other shards kept their"],
+            ExpectedOutput = [@"loses +every write and delete in notes\[.*, permanently", "and the index's other shards kept their"],
             FinalChecks = RequireRepairedAsync,
         },
         new("rolled-over-lost", "an index loses its only shard after it was rolled over", async lab =>
@@ -74,7 +74,7 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            Documents = [("logs", 31)],
+            ExpectedDocuments = [("logs", 31)],
             FinalChecks = lab => RequireRepairedAsync(lab, "logs-000001"),
         },
         new("alias-moved-lost", "an index loses its only shard after its alias has moved on", async lab =>
@@ -96,7 +96,7 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            Documents = [("shop", 30), ("shop-v1", 30)],
+            ExpectedDocuments = [("shop", 30), ("shop-v1", 30)],
             FinalChecks = async lab =>
             {
                 await RequireRepairedAsync(lab, "shop-v1");
@@ -141,13 +141,13 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            Prints =
+            ExpectedOutput =
             [
                 "is only detached, move all shards off the slot",
                 "repair, check whether the lost data is on a detached volume. If so, move all shards off",
                 $"--confirm {Lab.ClusterName}",
             ],
-            NeverPrints = ["outdated copy", "documents back"],
+            ForbiddenOutput = ["outdated copy", "documents back"],
             FinalChecks = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostShardState: BeforeLoss),
         },
         new("outdated-copy", "only a copy survives that has missed two writes", async lab =>
@@ -162,9 +162,9 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            Prints = [@"has an outdated copy of notes\[0\]", "or, if you know that the copy stopped receiving writes before"],
-            NeverPrints = ["routing_table"],
-            Documents = [(Notes, 60)],
+            ExpectedOutput = [@"has an outdated copy of notes\[0\]", "or, if you know that the copy stopped receiving writes before"],
+            ForbiddenOutput = ["routing_table"],
+            ExpectedDocuments = [(Notes, 60)],
             FinalChecks = lab => new WatchedIndex(lab, Notes).RequireCopyAsync(Notes),
         },
         new("younger-index-lost", "one of two lost indices is younger than the snapshot", async lab =>
@@ -178,14 +178,14 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            Prints = [@"got \d+ documents back[^$]*no snapshot has all shards of the current index young"],
-            Documents = [("young", 0)],
+            ExpectedOutput = [@"got \d+ documents back[^$]*no snapshot has all shards of the current index young"],
+            ExpectedDocuments = [("young", 0)],
             FinalChecks = RequireRepairedAsync,
         },
         new("backing-index", "the write index of a data stream loses a shard", LoseShardOfStreamAsync)
         {
             OnRealNodes = true,
-            Prints = [@"Repair \.ds-events-"],
+            ExpectedOutput = [@"Repair \.ds-events-"],
             FinalChecks = async lab =>
             {
                 await RequireRepairedAsync(lab, await BackingIndexAsync(lab));

@@ -22,7 +22,7 @@ internal static class RestoreFailures
         {
             OnRealNodes = true,
             FirstCommand = "RestoreData --restore-indices books",
-            Prints = ["without the allocation filters that no node matches: index.routing.allocation.require.box"],
+            ExpectedOutput = ["without the allocation filters that no node matches: index.routing.allocation.require.box"],
         },
         new("lost-volume", "a volume is lost, and an index had no replica", async lab =>
         {
@@ -34,15 +34,15 @@ internal static class RestoreFailures
         {
             Runbook = "red",
             OnRealNodes = true,
-            Prints = ["Shards of notes are missing from it; all other indices are saved", @"anything written to notes\[.* is lost"],
-            Documents = [(Lab.Books, Lab.BookCount), (Notes, Lab.BookCount)],
+            ExpectedOutput = ["Shards of notes are missing from it; all other indices are saved", @"anything written to notes\[.* is lost"],
+            ExpectedDocuments = [(Lab.Books, Lab.BookCount), (Notes, Lab.BookCount)],
         },
         new("security-away", "the security index is lost with its volume", LoseSecurityIndexAsync)
         {
             Runbook = "red",
             OnRealNodes = true,
-            Prints = ["No slot was touched, because the security index is lost", "--restore-features security"],
-            NeverPrints = ["refuses Quorum's own password", "still starting", "--restore-indices"],
+            ExpectedOutput = ["No slot was touched, because the security index is lost", "--restore-features security"],
+            ForbiddenOutput = ["refuses Quorum's own password", "still starting", "--restore-indices"],
         },
     ];
 

@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Failures;
 /// <summary>Scenarios in which a roll runs into a problem that waiting does not fix.</summary>
 internal static class RollFailures
 {
-    private const string Change = "indices.recovery.max_bytes_per_sec: 72mb";
+    private const string ChangedSetting = "indices.recovery.max_bytes_per_sec: 72mb";
     private const string WordList = "images/elasticsearch/config/words.txt";
 
     public static readonly FailureScenario[] All =
@@ -14,12 +14,12 @@ internal static class RollFailures
         new("missing-word-list", "the new image lacks a word list that an index uses", LoseWordListAsync)
         {
             OnRealNodes = true,
-            Prints =
+            ExpectedOutput =
                 [@"joined with the new revision, but cannot take shard \[terms\]\[0\]: .*words\.txt", "runs the earlier revision again"],
         },
         new("other-attribute", "node.attr.box changes while an index requires the old value", ChangeAttributeAsync)
         {
-            Prints =
+            ExpectedOutput =
             [
                 "the new settings would force shards off a slot",
                 "halted: .* would not match index.routing.allocation.require.box=old",
@@ -33,31 +33,31 @@ internal static class RollFailures
             OnRealNodes = true,
             Parameters = [("SlotsPerZone", "2")],
             FirstCommand = "Deploy",
-            Prints =
+            ExpectedOutput =
             [
                 "cancel the drain of es-a2, es-b2, es-c2",
                 "es-a2, es-b2, es-c2 will stay",
                 "cleared the allocation or voting exclusions left by an interrupted deployment",
             ],
-            NeverPrints = ["will leave", "nothing to roll"],
+            ForbiddenOutput = ["will leave", "nothing to roll"],
         },
         new("own-settings", "the team has raised the recovery rate, and keeps an exclusion", async lab =>
         {
             await lab.SendAsync("PUT", "/_cluster/settings", """
                 {"persistent":{"indices.recovery.max_bytes_per_sec":"200mb","cluster.routing.allocation.exclude._name":"old-*"}}
                 """);
-            lab.SetNodeSetting(Change);
+            lab.SetNodeSetting(ChangedSetting);
             await lab.MustAsync("Deploy");
         })
         {
             OnRealNodes = true,
-            Prints = ["3 slots rolled"],
-            NeverPrints = ["left over"],
+            ExpectedOutput = ["3 slots rolled"],
+            ForbiddenOutput = ["left over"],
         },
         new("inactive-revision", "somebody has deregistered the revisions that a rollback needs", DeregisterAsync)
         {
             FirstCommand = "Rollback",
-            Prints = ["Rollback +Changed"],
+            ExpectedOutput = ["Rollback +Changed"],
         },
     ];
 
@@ -91,7 +91,7 @@ internal static class RollFailures
     private static async Task RollWhileRedAsync(Lab lab)
     {
         await lab.SendAsync("PUT", "/nowhere?wait_for_active_shards=0", """{"settings":{"routing.allocation.require._name":"nobody"}}""");
-        lab.SetNodeSetting(Change);
+        lab.SetNodeSetting(ChangedSetting);
         var run = await lab.RunAsync("RollService --skip-rules green");
         Require(run.Output.Contains("3 slots rolled", StringComparison.Ordinal), "the roll did not end");
         await lab.SendAsync("DELETE", "/nowhere");
@@ -111,11 +111,11 @@ internal static class RollFailures
 
     private static async Task DeregisterAsync(Lab lab)
     {
-        var earlier = await lab.OnClusterAsync(async cluster => (await cluster.ObserveAsync(lab.Cancellation)).Ecs.Slots);
-        lab.SetNodeSetting(Change);
+        var servicesBefore = await lab.OnClusterAsync(async cluster => (await cluster.ObserveAsync(lab.Cancellation)).Ecs.Slots);
+        lab.SetNodeSetting(ChangedSetting);
         await lab.MustAsync("Deploy");
         using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client(lab.Settings.Region);
-        foreach (var slot in earlier)
+        foreach (var slot in servicesBefore)
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, $"{lab.Settings.LocalEndpoint}/")
             {

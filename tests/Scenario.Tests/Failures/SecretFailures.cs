@@ -20,7 +20,7 @@ internal static class SecretFailures
         {
             OnRealNodes = true,
             Parameters = [("Kibana", "true")],
-            NeverPrints = ["WITHOUT A WRITE PROOF", "problem:"],
+            ForbiddenOutput = ["WITHOUT A WRITE PROOF", "problem:"],
         },
         new("rotation-interrupted", "a rotation is interrupted in its first roll and in its last", async lab =>
         {
@@ -29,13 +29,13 @@ internal static class SecretFailures
             await lab.RunAsync(Rotate, interruptAt: "roll 3");
         })
         {
-            Prints = ["(?s)(problem: a rotation is not finished.*){2}"],
+            ExpectedOutput = ["(?s)(problem: a rotation is not finished.*){2}"],
             FinalChecks = lab => RequireOneCaAsync(lab, generation: 2),
         },
         new("rotated-earlier", "an earlier release has rotated, and left the former CA on every node", RotateLikeEarlierReleaseAsync)
         {
             OnRealNodes = true,
-            Prints = ["problem: a previous CA is still trusted by es-a1, es-b1, es-c1"],
+            ExpectedOutput = ["problem: a previous CA is still trusted by es-a1, es-b1, es-c1"],
             FinalChecks = lab => RequireOneCaAsync(lab, generation: 2),
         },
     ];
@@ -53,7 +53,7 @@ internal static class SecretFailures
         var cas = await TrustedCasAsync(lab);
         var tasks = await TasksAsync(lab);
         await lab.MustAsync("Deploy");
-        (bool Holds, string Otherwise)[] guarantees =
+        (bool Holds, string FailureMessage)[] guarantees =
         [
             (heaps == formerHeaps, $"the heaps went from {formerHeaps} to {heaps} bytes"),
             (cas.Count == 1, $"the nodes trust {string.Join(" and ", cas)}"),
@@ -61,7 +61,7 @@ internal static class SecretFailures
             (await StatusCodesForAsync(lab, token) is [HttpStatusCode.OK], "not every node takes Kibana's new token"),
             (await StatusCodesForAsync(lab, formerToken) is [HttpStatusCode.Unauthorized], "a node still takes Kibana's former token"),
         ];
-        var violations = guarantees.Where(guarantee => !guarantee.Holds).Select(guarantee => guarantee.Otherwise).ToList();
+        var violations = guarantees.Where(guarantee => !guarantee.Holds).Select(guarantee => guarantee.FailureMessage).ToList();
         Require(violations is [], string.Join("; ", violations));
     }
 
@@ -74,7 +74,7 @@ internal static class SecretFailures
         await lab.OnClusterAsync(cluster => cluster.Secrets.Store.WriteAsync(
             cluster.Secrets.Names.TlsState, """{"trust":2,"certificates":2}""", overwrite: true, lab.Cancellation));
         using var context = new StageContext(lab.Settings, lab.Clock);
-        await context.UnderWay.DeleteAsync();
+        await context.UnfinishedWorkStore.DeleteAsync();
         Require((await TrustedCasAsync(lab)).Count == 2, "the nodes do not trust two CAs to begin with");
     }
 

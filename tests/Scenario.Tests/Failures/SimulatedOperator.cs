@@ -13,14 +13,14 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
     /// <summary>The maximum number of times that the same command may be advised before the advice counts as a loop.</summary>
     private const int MaxAttempts = 3;
 
-    private readonly List<string> _followed = [];
-    private readonly List<(string Words, Func<Lab, Task> Do)> _manualSteps = [.. scenario.ByHand];
+    private readonly List<string> _followedCommands = [];
+    private readonly List<(string Words, Func<Lab, Task> Do)> _manualSteps = [.. scenario.ManualSteps];
 
     /// <summary>A line of advice at which the follower stops, because the work is already done when that line appears.</summary>
-    public string? EndsAt { get; init; }
+    public string? StopAtAdvice { get; init; }
 
     /// <summary>Overrides how commands are run, for example to use an IAM role instead of the lab's administrator.</summary>
-    public Func<string, Task<LabRun>>? Run { get; init; }
+    public Func<string, Task<LabRun>>? RunOverride { get; init; }
 
     /// <returns>The commands that were run.</returns>
     public async Task<IReadOnlyList<string>> FollowAdviceAsync()
@@ -32,9 +32,9 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
             if (PrintedAdvice.First(run.Output, scenario.SkippedAdvice) is not { } advice)
             {
                 Require(run.Succeeded, $"{run.Command} failed, and printed no command");
-                return _followed;
+                return _followedCommands;
             }
-            if (advice.Line == EndsAt) return _followed;
+            if (advice.Line == StopAtAdvice) return _followedCommands;
             advice.ApplyEdits(lab);
             await PrintedEc2Call.ExecuteAsync(lab, advice.Line);
             foreach (var step in _manualSteps.FindAll(step => advice.Line.Contains(step.Words, StringComparison.Ordinal)))
@@ -55,11 +55,12 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
     private async Task<LabRun> RunAsync(string command)
     {
         // Status advises running Status again when the only fix is to wait.
-        if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await lab.PauseAsync();
-        else _followed.Add(command);
+        if (IsStatus(command) && _followedCommands is [.., var last] && IsStatus(last)) await lab.PauseAsync();
+        else _followedCommands.Add(command);
         Require(
-            IsStatus(command) || _followed.Count(each => each == command) <= MaxAttempts, $"the advice goes round in circles: {command}");
-        if (scenario.BeforeEach is not null) await scenario.BeforeEach(lab, command);
-        return await (Run?.Invoke(command) ?? lab.RunAsync(command));
+            IsStatus(command) || _followedCommands.Count(each => each == command) <= MaxAttempts,
+            $"the advice goes round in circles: {command}");
+        if (scenario.BeforeEachCommand is not null) await scenario.BeforeEachCommand(lab, command);
+        return await (RunOverride?.Invoke(command) ?? lab.RunAsync(command));
     }
 }

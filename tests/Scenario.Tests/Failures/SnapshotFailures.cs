@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.Failures;
 /// <summary>Scenarios in which data is missing, and simply restoring the newest snapshot or its aliases would be wrong.</summary>
 internal static class SnapshotFailures
 {
-    private const int SmallCount = 6;
+    private const int SmallDocumentCount = 6;
     private const string Alerts = ".internal.alerts-default", Events = "events";
 
     private const string OrdersSnapshotBody =
@@ -19,7 +19,7 @@ internal static class SnapshotFailures
         {
             OnRealNodes = true,
             FirstCommand = "RestoreData --restore-indices shop-v1+logs-000001+products+drafts+films",
-            Prints =
+            ExpectedOutput =
             [
                 "aliases are not restored for shop-v1, because alias shop now points to shop-v2",
                 "products was restored without the alias offers, because alias offers now points to catalogue",
@@ -28,7 +28,7 @@ internal static class SnapshotFailures
                     + "because the policy cannot roll over a former write index",
                 "detached ILM policy \"brief\" from films, because the policy would delete the restored data at once",
             ],
-            Documents = [("shop", 2), ("logs", 1), ("offers", 1), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
+            ExpectedDocuments = [("shop", 2), ("logs", 1), ("offers", 1), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
             FinalChecks = RequireCurrentAliasesAsync,
         },
         new("hourly-policy", "all indices are deleted, and the newest snapshots hold one or none", async lab =>
@@ -43,30 +43,30 @@ internal static class SnapshotFailures
         {
             OnRealNodes = true,
             FirstCommand = "RestoreData",
-            Prints =
+            ExpectedOutput =
             [
                 @"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books was restored from snapshot \1",
                 "more recent data for orders is in later",
             ],
-            Documents = [(Lab.Books, Lab.BookCount), ("notes", SmallCount), ("orders", SmallCount)],
+            ExpectedDocuments = [(Lab.Books, Lab.BookCount), ("notes", SmallDocumentCount), ("orders", SmallDocumentCount)],
         },
         new("younger-index", "of four deleted indices, one is only in a team's snapshot, and one in none", async lab =>
         {
             await AddIndicesAndSnapshotAsync(lab);
             await lab.SendAsync("PUT", "/orders/_doc/late", "{}");
-            await lab.FillAsync("young", SmallCount, replicas: 1);
+            await lab.FillAsync("young", SmallDocumentCount, replicas: 1);
             await SnapshotAsync(lab, "orders-1", """{"indices":"orders,young","include_global_state":false}""");
             await lab.SendAsync("DELETE", "/notes,orders,young");
         })
         {
             OnRealNodes = true,
             FirstCommand = "RestoreData --restore-indices notes+orders+young+youngest",
-            Prints = ["youngest could not be restored"],
-            Documents = [("notes", SmallCount), ("orders", SmallCount + 1), ("young", SmallCount)],
+            ExpectedOutput = ["youngest could not be restored"],
+            ExpectedDocuments = [("notes", SmallDocumentCount), ("orders", SmallDocumentCount + 1), ("young", SmallDocumentCount)],
         },
         new("empty-snapshot", "the only snapshots are an empty one and one of another index", async lab =>
         {
-            await lab.FillAsync("orders", SmallCount, replicas: 1);
+            await lab.FillAsync("orders", SmallDocumentCount, replicas: 1);
             var listed = await lab.GetAsync("/_snapshot/quorum/_all");
             foreach (var snapshot in listed["snapshots"]!.AsArray())
                 await lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot!["snapshot"]}");
@@ -77,7 +77,7 @@ internal static class SnapshotFailures
         {
             OnRealNodes = true,
             FirstCommand = "Smoke",
-            Prints = ["no successful snapshot in repository quorum contains the entire cluster"],
+            ExpectedOutput = ["no successful snapshot in repository quorum contains the entire cluster"],
             FinalChecks = lab => lab.MustAsync("Smoke"),
         },
         new("restore-beside-kibana", "a new Kibana has made its alerts index, which had rolled over", SimulateNewKibanaAsync)
@@ -85,7 +85,7 @@ internal static class SnapshotFailures
             OnRealNodes = true,
             Parameters = [("Kibana", "true")],
             FirstCommand = "RestoreData",
-            Documents = [(Lab.Books, Lab.BookCount), (".alerts-default", 2)],
+            ExpectedDocuments = [(Lab.Books, Lab.BookCount), (".alerts-default", 2)],
             FinalChecks = async lab =>
             {
                 await lab.SendAsync("POST", "/.alerts-default/_rollover");
@@ -96,9 +96,9 @@ internal static class SnapshotFailures
         new("only-data-streams", "all data is in a data stream, which is drilled and then deleted", DrillAndRestoreStreamAsync)
         {
             OnRealNodes = true,
-            Prints = [$"of the data stream {Events} was restored from snapshot quorum-manual-.* 2 documents, the same checksum"],
-            NeverPrints = ["nothing to restore"],
-            Documents = [(Events, 3), ($"old-{Events}", 3)],
+            ExpectedOutput = [$"of the data stream {Events} was restored from snapshot quorum-manual-.* 2 documents, the same checksum"],
+            ForbiddenOutput = ["nothing to restore"],
+            ExpectedDocuments = [(Events, 3), ($"old-{Events}", 3)],
         },
     ];
 
@@ -152,8 +152,8 @@ internal static class SnapshotFailures
 
     private static async Task AddIndicesAndSnapshotAsync(Lab lab)
     {
-        await lab.FillAsync("notes", SmallCount, replicas: 1);
-        await lab.FillAsync("orders", SmallCount, replicas: 1);
+        await lab.FillAsync("notes", SmallDocumentCount, replicas: 1);
+        await lab.FillAsync("orders", SmallDocumentCount, replicas: 1);
         await lab.MustAsync("Snapshot");
     }
 

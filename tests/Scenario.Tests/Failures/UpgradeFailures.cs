@@ -15,8 +15,8 @@ internal static class UpgradeFailures
         new("upgrade-taken-up", "an upgrade is taken up again after its canary failed", FailAtTheCanaryAsync)
         {
             FirstCommand = "Deploy",
-            Prints = ["test writes acknowledged, none lost"],
-            NeverPrints = ["WITHOUT A WRITE PROOF"],
+            ExpectedOutput = ["test writes acknowledged, none lost"],
+            ForbiddenOutput = ["WITHOUT A WRITE PROOF"],
         },
     ];
 

@@ -8,16 +8,16 @@ namespace Quorum.Scenarios.Guards;
 
 public sealed class AllGuardsTests
 {
-    public static TheoryData<string> Local => [.. GuardCase.All.Where(each => !each.NeedsAnAccount).Select(each => each.Guard)];
+    public static TheoryData<string> LocalGuards => [.. GuardCase.All.Where(each => !each.NeedsAwsAccount).Select(each => each.Guard)];
 
-    public static TheoryData<string> AccountGuards => [.. GuardCase.All.Where(each => each.NeedsAnAccount).Select(each => each.Guard)];
+    public static TheoryData<string> AccountGuards => [.. GuardCase.All.Where(each => each.NeedsAwsAccount).Select(each => each.Guard)];
 
     [Fact]
     public void Guards_AllHaveACase() =>
         Assert.Equal(AllGuards.InOrder.Select(guard => guard.Name), GuardCase.All.Select(each => each.Guard));
 
     [Theory]
-    [MemberData(nameof(Local))]
+    [MemberData(nameof(LocalGuards))]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Guard_WhenItsDangerIsPresent_RefusesPlanAndDeploy(string guard)
     {
@@ -64,7 +64,7 @@ public sealed class AllGuardsTests
             await runner.RunAsync(async () => run = await lab.RunAsync(command));
 
             var isRefused = Regex.IsMatch(run!.Output, $"(?s)(failed|stopped before it changed the cluster): .*{guardCase.Reason}");
-            Assert.True(isRefused && !run.Succeeded, lab.Printed);
+            Assert.True(isRefused && !run.Succeeded, lab.Transcript);
             Assert.DoesNotContain(runner.Writes, write => write.StopsANode);
         }
     }

@@ -66,7 +66,7 @@ public sealed class BuildProgramGuardTests : IDisposable
     [InlineData("PushToEcr Deploy", true)]
     [InlineData("BuildImage PushToEcr", false)]
     public void Image_BuiltForADeployment_LeadsToTheCluster(string line, bool expected) =>
-        Assert.Equal(expected, new TargetCommands(TestInput.Read(line)).BuildImage.LeadsToTheCluster);
+        Assert.Equal(expected, new TargetCommands(TestInput.Read(line)).BuildImage.IsPartOfDeployment);
 
     [Fact]
     public void Rollback_WithAConfirmation_GetsItAndNoOtherConsent()

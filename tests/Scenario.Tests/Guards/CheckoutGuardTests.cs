@@ -78,12 +78,12 @@ public sealed class CheckoutGuardTests : GuardScenario
         Lab.SetInfraOption("allow", "stack-removals");
         var policy = new RemovalPolicy(Lab.Settings, Lab.ClusterName, Advice.Deploy);
         var divergence = DivergenceFrom(UnknownCommit)!;
-        var plain = new Removal("remove", "logs");
+        var plainRemoval = new Removal("remove", "logs");
         var undoRemoval = Removal.ForUndoneChange(Manifest.Empty.ChangesTo(Manifest.OfSecrets([new("key", 1)]))[0]);
 
-        Assert.Null(policy.Refusal([new(divergence, [plain])]));
-        Assert.NotNull(policy.Refusal([new(new("a job is behind", "merge"), [plain]) { IsOfStack = true }]));
-        Assert.NotNull(policy.Refusal([new(divergence, [plain, plain with { IsOfAccess = true }])]));
+        Assert.Null(policy.Refusal([new(divergence, [plainRemoval])]));
+        Assert.NotNull(policy.Refusal([new(new("a job is behind", "merge"), [plainRemoval]) { AffectsStack = true }]));
+        Assert.NotNull(policy.Refusal([new(divergence, [plainRemoval, plainRemoval with { AffectsAccess = true }])]));
         Assert.NotNull(policy.Refusal([new(divergence, [undoRemoval])]));
     }
 
@@ -107,11 +107,11 @@ public sealed class CheckoutGuardTests : GuardScenario
         Lab.Copy.Write("cluster/roles/ignored.json", """{"cluster":["monitor"]}""");
         var settings = Context.Settings;
 
-        Type("Deploy");
+        SetCommandLine("Deploy");
         Assert.NotNull(CommitComparison.WhyEdited(settings));
         Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings), differsFromCommit: true)!.EditedIn);
 
-        Type("Deploy --volume-size 200");
+        SetCommandLine("Deploy --volume-size 200");
         Assert.Null(CommitComparison.WhyEdited(settings));
         Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings))!.EditedIn);
 
@@ -128,7 +128,7 @@ public sealed class CheckoutGuardTests : GuardScenario
     {
         Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]},"bob":{"read":["a"]}}""");
         var divergence = DivergenceFrom(UnknownCommit with { Base = Lab.Commit("Begin") })!;
-        using var reader = new ForeignChangeReader(Context, new(new(), new()), isMainsWorkflow: true, Advice.Deploy);
+        using var reader = new ForeignChangeReader(Context, new(new(), new()), isMainWorkflow: true, Advice.Deploy);
         List<Removal> removals = [new("disable") { ItemId = "user bob" }, new("disable") { ItemId = "user eve" }];
 
         Assert.True(IsIntended(Verb.Create, "new", divergence));
@@ -150,7 +150,7 @@ public sealed class CheckoutGuardTests : GuardScenario
         var deployedStack = new Deployed { Stack = new(From: $"{UnknownCommit}") { Manifest = manifest.Id } };
         var ofNodes = RecordOf(UnknownCommit, [(new(ItemKind.NodeSetting, "logRetentionDays"), "1"), (new(ItemKind.Shape, "any"), "1")]);
 
-        Type("Deploy --volume-size 200 --infra-options logRetentionDays=30");
+        SetCommandLine("Deploy --volume-size 200 --infra-options logRetentionDays=30");
 
         Assert.Equal(["logRetentionDays"], UndoneItems(ofNodes));
         Assert.Equal(0, await CountRemovalsAsync(isMainsWorkflow: false));
@@ -181,7 +181,7 @@ public sealed class CheckoutGuardTests : GuardScenario
         Assert.Empty(UndoneItems(new(withoutManifest, new())));
         Assert.Single(UndoneItems(new(withoutManifest with { IsDamaged = true }, new())));
 
-        Type("Deploy");
+        SetCommandLine("Deploy");
         Lab.Git("branch", "--force", "main", older);
         Assert.Empty(UndoneItems(record));
         Assert.Single(UndoneItems(RecordOf(UnknownCommit, change)));
@@ -190,16 +190,16 @@ public sealed class CheckoutGuardTests : GuardScenario
         Assert.Single(UndoneItems(RecordOf(UnknownCommit, change)));
     }
 
-    private static void Type(string command)
+    private static void SetCommandLine(string command)
     {
-        Invocation.Current = Setting.Run(Lab.DefaultProfile, command.Split(' '));
-        Invocation.Current.Variable = _ => null;
+        Invocation.Current = Setting.InvocationOf(Lab.DefaultProfile, command.Split(' '));
+        Invocation.Current.GetVariable = _ => null;
     }
 
     private MainBranch SimulateJob(string variable, string value)
     {
         var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [variable] = value };
-        Invocation.Current = new(Lab.Profile, [], []) { Variable = job.GetValueOrDefault };
+        Invocation.Current = new(Lab.Profile, [], []) { GetVariable = job.GetValueOrDefault };
         return MainBranch.Of(Context.Settings);
     }
 

@@ -104,7 +104,7 @@ public sealed class ConsentTests : LabScenario
             ["GITHUB_WORKSPACE"] = Lab.Root,
             ["GITHUB_REF"] = "refs/heads/main",
         };
-        Invocation.Current = new(Lab.Profile, [], []) { Variable = job.GetValueOrDefault };
+        Invocation.Current = new(Lab.Profile, [], []) { GetVariable = job.GetValueOrDefault };
         Assert.Contains("shorten the retention", await RefusalAsync(Lab.Settings, Lab.ClusterName));
     }
 

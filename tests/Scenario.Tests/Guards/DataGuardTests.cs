@@ -80,7 +80,7 @@ public sealed class DataGuardTests : LabScenario
         await CreateAsync("foreign", mark with { Source = $"{source.Key}0" });
         await CreateAsync("started", mark, nodes: "es-*");
         await CreateAsync("writable", mark, isBlocked: false);
-        await CreateAsync("arrived", mark with { Writes = 3 });
+        await CreateAsync("arrived", mark with { WriteCount = 3 });
         await Lab.SendAsync("POST", "/arrived/_close");
         var client = await Lab.ClientAsync();
 

@@ -28,14 +28,16 @@ public sealed class DrillGuardTests : LabScenario
     [Theory]
     [InlineData("DELETE", "_doc/1", null, 1)]
     [InlineData("POST", "_doc", Event, 3)]
-    public async Task GrowingStream_RestoredWithTooFewOrTooManyDocuments_IsNotProved(string method, string path, string? body, int times)
+    public async Task GrowingStream_RestoredWithTooFewOrTooManyDocuments_IsNotProved(
+        string method, string path, string? body, int requestCount)
     {
         await Lab.SendAsync("PUT", "/_index_template/events", """{"index_patterns":["events"],"data_stream":{}}""");
         await Lab.SendAsync("PUT", "/events/_create/1?refresh=true", Event);
 
         var result = await DrillAsync(
             changeOriginal: () => Lab.SendAsync("POST", "/events/_doc", Event),
-            changeRestored: index => Task.WhenAll(Enumerable.Range(0, times).Select(_ => Lab.SendAsync(method, $"/{index}/{path}", body))));
+            changeRestored: index =>
+                Task.WhenAll(Enumerable.Range(0, requestCount).Select(_ => Lab.SendAsync(method, $"/{index}/{path}", body))));
 
         Assert.False(result.IsCompared);
     }

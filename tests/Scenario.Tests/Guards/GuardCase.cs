@@ -11,35 +11,35 @@ namespace Quorum.Scenarios.Guards;
 /// <param name="Reason">A pattern that the refusal matches.</param>
 internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> SetUp)
 {
-    private const string Parameters = $"/quorum/{Lab.ClusterName}";
+    private const string ParameterPath = $"/quorum/{Lab.ClusterName}";
     private const string Volumes = "es-a1-data+es-b1-data+es-c1-data";
 
     private static readonly Shape WithKibana = Shape.Deployed.With(("Kibana", "true"));
 
     public static IReadOnlyList<GuardCase> All { get; } =
     [
-        FromEdit("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAnAccount(),
+        FromEdit("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAwsAccount(),
         new("history", "disable user ada", CheckOutOlderCommitAsync),
         FromEdit("version", "downgrade", lab => lab.Set("ElasticsearchVersion", "8.17.1")),
-        FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAnAccount(),
+        FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAwsAccount(),
         FromEdit("kibana-image", "kibana.yml", BreakKibanasImage),
         new("rollback", "still contains the rolled-back changes", RollBackAsync),
         FromEdit("release", "deployed with Quorum 99.0.0", RecordANewerRelease),
         new("other-work", "Destroy .* is not finished", InterruptDestroyAsync),
-        FromEdit("own-stack", "belongs to the cluster quorum-staging", _ => { }).InAnAccount(Recorded.Text(9, "state")),
+        FromEdit("own-stack", "belongs to the cluster quorum-staging", _ => { }).InAwsAccount(Recorded.Text(9, "state")),
         FromEdit("image-scan", "CVE-1 gives no reason", AcceptAFindingWithoutAReason),
-        new("lost-secrets", "a new key cannot decrypt", lab => DeleteAsync(lab, $"{Parameters}/kibana/saved-objects-key"))
+        new("lost-secrets", "a new key cannot decrypt", lab => DeleteAsync(lab, $"{ParameterPath}/kibana/saved-objects-key"))
         {
             Shape = WithKibana,
         },
         FromEdit("stack-update", "A volume cannot shrink", lab => lab.Set("VolumeSize", "10")),
         FromEdit("tls", "was formed with TLS", lab => lab.Set("ClusterSecurity", "off")),
-        FromEdit("https-certificate", "/missing", lab => lab.SetInfraOption("httpsCertificate", $"{Parameters}/missing")),
-        OfAFailureScenario("certificates", "the nodes' certificates expired on", "certificates"),
+        FromEdit("https-certificate", "/missing", lab => lab.SetInfraOption("httpsCertificate", $"{ParameterPath}/missing")),
+        FromFailureScenario("certificates", "the nodes' certificates expired on", "certificates"),
         new("task-conditions", "secrets: .*/elsewhere/token", ReferToAForeignSecretAsync),
-        OfAFailureScenario("own-data", "the quorum is permanently lost", "quorum-lost"),
-        OfAFailureScenario("security-index", "the security index is lost", "security-away"),
-        new("kibana", "must use dots, not slashes", lab => PutAsync(lab, $"{Parameters}/kibana/keystore/a/b"))
+        FromFailureScenario("own-data", "the quorum is permanently lost", "quorum-lost"),
+        FromFailureScenario("security-index", "the security index is lost", "security-away"),
+        new("kibana", "must use dots, not slashes", lab => PutAsync(lab, $"{ParameterPath}/kibana/keystore/a/b"))
         {
             Shape = WithKibana,
         },
@@ -54,11 +54,11 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
     public Shape Shape { get; init; } = Shape.Deployed;
 
     /// <summary>True if the guard runs only with <c>Cloud = aws</c>. Such a case begins without a cluster.</summary>
-    public bool NeedsAnAccount { get; private init; }
+    public bool NeedsAwsAccount { get; private init; }
 
     public string? PulumiState { get; private init; }
 
-    private GuardCase InAnAccount(string? state = null) => this with { NeedsAnAccount = true, PulumiState = state };
+    private GuardCase InAwsAccount(string? state = null) => this with { NeedsAwsAccount = true, PulumiState = state };
 
     private static GuardCase FromEdit(string guard, string reason, Action<Lab> edit) => new(guard, reason, lab =>
     {
@@ -66,7 +66,7 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
         return Task.CompletedTask;
     });
 
-    private static GuardCase OfAFailureScenario(string guard, string reason, string name)
+    private static GuardCase FromFailureScenario(string guard, string reason, string name)
     {
         var scenario = FailureScenario.All.Single(each => each.Name == name);
         return new(guard, reason, scenario.SetUp) { Shape = scenario.Shape };

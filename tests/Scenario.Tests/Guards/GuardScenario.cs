@@ -26,7 +26,8 @@ public abstract class GuardScenario : LabScenario, IAsyncLifetime
     }
 
     /// <summary>The lab's settings with consent from the command line.</summary>
-    internal QuorumSettings Allowing(params string[] names) => Context.Settings with { Origin = null, Provision = new() { Allow = names } };
+    internal QuorumSettings SettingsAllowing(params string[] names) =>
+        Context.Settings with { Origin = null, Provision = new() { Allow = names } };
 
     internal CommandRun NewRun() => new(Context, new(), new NoOutput(), Lab.Cancellation);
 

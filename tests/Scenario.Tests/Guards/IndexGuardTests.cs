@@ -27,12 +27,12 @@ public sealed class IndexGuardTests : GuardScenario
 
         var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, Lab.Cancellation);
-        var dayLater = new StoppedClock((await snapshots.NewestHeadAsync(Lab.Cancellation))!.Ended!.Value.AddDays(1));
-        using var late = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.4" }, dayLater);
+        var dayLaterClock = new StoppedClock((await snapshots.NewestHeadAsync(Lab.Cancellation))!.Ended!.Value.AddDays(1));
+        using var late = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.4" }, dayLaterClock);
         Assert.DoesNotContain("upgrade began", (await new UpgradeSnapshot(late, cluster).TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value);
 
         await BeginUpgradeAsync(cluster, "8.17.3");
-        using var resumed = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.3" }, dayLater);
+        using var resumed = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.3" }, dayLaterClock);
         Assert.Contains("upgrade began", (await new UpgradeSnapshot(resumed, cluster).TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value);
 
         await BeginUpgradeAsync(cluster, "8.17.5");
@@ -103,7 +103,7 @@ public sealed class IndexGuardTests : GuardScenario
             await client.PutRepositoryAsync(source.Repository.Name, "fs", source.Repository.Settings, Lab.Cancellation);
             var request = new MoveRequest("old/", ["books"], [], null, null, isLast);
             var target = await RestoreSite.ReadAsync(client, Lab.Cancellation);
-            var plan = new MovePlan(request, source.Key, new("saved", "SUCCESS", ["books"]), target, noShards) { Old = old };
+            var plan = new MovePlan(request, source.Key, new("saved", "SUCCESS", ["books"]), target, noShards) { OldCluster = old };
             var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
             Assert.Empty(await moved.RestoreAsync(plan, Lab.Quiet));
             return (await client.DefinitionOfAsync("books", Lab.Cancellation))[IlmSettings.PolicySetting] == "kept";
@@ -116,8 +116,12 @@ public sealed class IndexGuardTests : GuardScenario
         var client = await Lab.ClientAsync();
         foreach (var index in (string[])["books-copied", "books-own", "films"]) await client.CreateIndexAsync(index, 1, 1, default);
         var source = new RestoreSource("old/", Context.Settings with { Cloud = CloudKind.Aws });
-        var marked = new JsonObject { [MoveMark.Setting] = $"{new MoveMark(source.Key, 0, false)}", [MoveMark.BlockSetting] = "true" };
-        await client.ChangeSettingsOfAsync(["books-copied", "films"], marked, Lab.Cancellation);
+        var moveMarkSettings = new JsonObject
+        {
+            [MoveMark.Setting] = $"{new MoveMark(source.Key, 0, false)}",
+            [MoveMark.BlockSetting] = "true"
+        };
+        await client.ChangeSettingsOfAsync(["books-copied", "films"], moveMarkSettings, Lab.Cancellation);
         var request = MoveRequest.Read(null, "books-*", null, null, null, isLast: false, UnfinishedMove.Delete);
         var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
         Assert.Equal(1, await moved.CountUnfinishedAsync());

@@ -20,7 +20,7 @@ public sealed class InterruptedReplacementTests : LabScenario
         await Lab.StopAsync("es-a1");
 
         // Quorum ignores an Auto Scaling group whose slot is not part of the roll's goal.
-        Assert.Single(await new SpotSlots(context.Aws, new(Lab.ClusterName, site.Present.Slots.Take(1))).FindAsync(Lab.Cancellation));
+        Assert.Single(await new SpotSlots(context.Aws, new(Lab.ClusterName, site.PresentGoal.Slots.Take(1))).FindAsync(Lab.Cancellation));
 
         // Slot es-a1 is stopped but not yet switched to On-Demand. Slot es-b1 is switched but still running.
         await SwitchToOnDemandAsync(1);
@@ -41,20 +41,20 @@ public sealed class InterruptedReplacementTests : LabScenario
         await site.Ecs.StopAsync(0, Lab.Cancellation);
         Assert.NotEqual(0, await CountTerminationsAsync(RollEnd.Running));
 
-        var ready = (await site.Ecs.ReadAsync(site.Present, Lab.Cancellation)).Slots[0].ReadyInstance;
+        var ready = (await site.Ecs.ReadAsync(site.PresentGoal, Lab.Cancellation)).Slots[0].ReadyInstance;
         Assert.NotNull(ready);
         Assert.NotEqual(instances[0], ready);
 
         async Task SwitchToOnDemandAsync(int slot)
         {
-            using var http = context.Aws.Signed("autoscaling");
+            using var http = context.Aws.SigningClient("autoscaling");
             await new SlotGroups(http).SwitchToOnDemandAsync(slots[slot].Group, Lab.Cancellation);
         }
 
         async Task<int> CountTerminationsAsync(RollEnd end, IEnumerable<string?>? replaced = null)
         {
             var record = new RollRecord { RollId = "roll-1", Fingerprint = "goal", End = end, Replaced = [.. replaced ?? instances] };
-            await site.Store.WriteRecordAsync(site.Present, record, Lab.Cancellation);
+            await site.Store.WriteRecordAsync(site.PresentGoal, record, Lab.Cancellation);
             var runner = new Runner();
             await runner.RunAsync(() => cluster.InterruptedReplacement.FinishAsync(Lab.Cancellation));
             return runner.Writes.Count(write => write.Name == "TerminateInstances");

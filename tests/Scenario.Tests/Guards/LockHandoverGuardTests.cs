@@ -14,9 +14,9 @@ public sealed class LockHandoverGuardTests : GuardScenario
     public async Task Run_LongAfterTheLastHeartbeat_WaitsForSsmUnlessTheLockWasReleased(bool isReleased)
     {
         var expiry = Policy.Default.Lock.Expiry;
-        var earlier = new SsmLock(ContextOf(Context.Settings).Records);
-        await earlier.AcquireAsync(new("earlier", "token"), Lab.Clock.Now, expiry, Lab.Cancellation);
-        if (isReleased) await earlier.ForceReleaseAsync(Lab.Cancellation);
+        var earlierLock = new SsmLock(ContextOf(Context.Settings).Records);
+        await earlierLock.AcquireAsync(new("earlier", "token"), Lab.Clock.Now, expiry, Lab.Cancellation);
+        if (isReleased) await earlierLock.ForceReleaseAsync(Lab.Cancellation);
         await Lab.Clock.Delay(2 * expiry, Lab.Cancellation);
         var messages = new List<string>();
 

@@ -33,16 +33,16 @@ public sealed class PreviewGuardTests : GuardScenario
         var recorded = await Secrets.ReadAsync(Names.TlsState, Lab.Cancellation);
         await Lab.AgeCertificatesAsync(TimeSpan.FromDays(-1));
         await Context.Aws.Ssm.PutParameterAsync(new() { Name = Names.TlsState, Value = recorded, Type = "String", Overwrite = true });
-        var provisioned = new GuardedRun(NewRun());
-        provisioned.Results.Store(new ProvisionedInfra(cluster, []));
+        var provisionedRun = new GuardedRun(NewRun());
+        provisionedRun.Results.Store(new ProvisionedInfra(cluster, []));
         var runner = new Runner();
 
         await runner.RunAsync(() => SecretGuards.ReadCertificateDatesAsync(new(NewRun()) { IsPreview = true }));
-        await runner.RunAsync(() => SecretGuards.ReadCertificateDatesAsync(provisioned));
-        var corrected = await SecretGuards.ReadCertificateDatesAsync(new(NewRun()));
+        await runner.RunAsync(() => SecretGuards.ReadCertificateDatesAsync(provisionedRun));
+        var certificateDates = await SecretGuards.ReadCertificateDatesAsync(new(NewRun()));
 
         Assert.Empty(runner.Writes);
-        Assert.NotNull(SecretGuards.Evaluate(corrected! with { Now = Lab.Clock.Now.AddYears(20) }));
+        Assert.NotNull(SecretGuards.Evaluate(certificateDates! with { Now = Lab.Clock.Now.AddYears(20) }));
     }
 
     [Fact]
@@ -52,15 +52,15 @@ public sealed class PreviewGuardTests : GuardScenario
         await Lab.MustAsync("ProvisionInfra");
         Lab.Set("Kibana", "true");
         Lab.SetInfraOption("httpsCertificate", $"{Names.Path}/missing");
-        var deploy = RunAs("deploy");
+        var deploy = NewRunAs("deploy");
 
-        await Assert.ThrowsAsync<NotCheckedException>(() => SecretGuards.RequireHttpsAsync(new(RunAs("nightly")) { IsPreview = true }));
+        await Assert.ThrowsAsync<NotCheckedException>(() => SecretGuards.RequireHttpsAsync(new(NewRunAs("nightly")) { IsPreview = true }));
         await Assert.ThrowsAsync<StageException>(() => ImageGuards.RequireKibanaAsync(new(deploy) { Stage = GuardPoint.Build }));
         await Assert.ThrowsAnyAsync<AmazonServiceException>(() => ImageGuards.RequireKibanaAsync(new(deploy)));
         var refusal = await Assert.ThrowsAsync<StageException>(() => new DestroyCommand(null, null).PreviewAsync(deploy));
         Assert.Contains("the deploy role may not delete", refusal.Message);
 
-        var expired = new GuardedRun(RunAs("expired", hours: -1)) { Stage = GuardPoint.Build };
+        var expired = new GuardedRun(NewRunAs("expired", validHours: -1)) { Stage = GuardPoint.Build };
         await Assert.ThrowsAnyAsync<AmazonServiceException>(() => ImageGuards.RequireKibanaAsync(expired));
     }
 
@@ -106,14 +106,15 @@ public sealed class PreviewGuardTests : GuardScenario
         Assert.Contains("es-b1", await new CertificatesInEcs(cluster).OutdatedSlotsAsync(next, Lab.Cancellation));
     }
 
-    private CommandRun RunAs(string roleName, int hours = 1)
+    private CommandRun NewRunAs(string roleName, int validHours = 1)
     {
         var context = ContextOf(Lab.Settings);
         var role = context.Settings.Infra.RoleName(roleName);
         var arn = $"arn:aws:sts::{context.Settings.AccountId}:assumed-role/{role}/job";
         var key = $"ASIA{roleName.ToUpperInvariant()}";
-        Lab.World.Do(() => Lab.World.Get<Sessions>().Add(new(key, role, arn, "job", Lab.Clock.Now.AddHours(hours), "its key", "token")));
-        context.Aws.Role = new SessionAWSCredentials(key, "its key", "token");
+        Lab.World.Do(
+            () => Lab.World.Get<Sessions>().Add(new(key, role, arn, "job", Lab.Clock.Now.AddHours(validHours), "its key", "token")));
+        context.Aws.RoleCredentials = new SessionAWSCredentials(key, "its key", "token");
         return NewRun() with { Context = context };
     }
 }

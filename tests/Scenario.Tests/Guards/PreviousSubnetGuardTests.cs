@@ -24,13 +24,13 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
     {
         using var stack = await OpenAsync(Context.Aws.Ec2);
         var existingVpc = WithBalancer with { VpcId = "vpc-1", SubnetIds = ["a", "b"] };
-        var withTheZone = WithBalancer.Kept with { FormerZone = new("d", HasNat: false) };
+        var withFormerZone = WithBalancer.Kept with { FormerZone = new("d", HasNat: false) };
 
         Assert.Equal(["d"], await LeavingSubnetsAsync(WithBalancer));
         Assert.Equal(["d"], await LeavingSubnetsAsync(WithBalancer with { ZoneLetters = ["b", "c", "e"] }));
         Assert.Equal(["d"], await LeavingSubnetsAsync(existingVpc));
         Assert.Empty(await LeavingSubnetsAsync(WithBalancer with { LoadBalancer = false }));
-        Assert.Empty(await LeavingSubnetsAsync(WithBalancer with { KeptSlots = withTheZone.ToText() }));
+        Assert.Empty(await LeavingSubnetsAsync(WithBalancer with { KeptSlots = withFormerZone.ToText() }));
         Assert.Empty(await LeavingSubnetsAsync(existingVpc with { SubnetIds = ["elsewhere"] }));
         Assert.Empty(await LeavingSubnetsAsync(existingVpc with { ZoneLetters = ["a", "b", "d"] }));
 
@@ -44,7 +44,7 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
     [Fact]
     public async Task Subnet_WhileAnEndpointIsConnected_IsNotRemoved()
     {
-        using var ec2 = new OneEndpoint();
+        using var ec2 = new Ec2WithOneEndpoint();
         string[] networkLoadBalancerArns = ["net/any/1"];
         using var stack = await OpenAsync(ec2, Resource(AwsTypes.EndpointService, "service", new { networkLoadBalancerArns }));
         var previous = await ReadAsync(stack, WithBalancer);
@@ -122,7 +122,7 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
         }
     }
 
-    private sealed class OneEndpoint() : AmazonEC2Client("test", "test", new AmazonEC2Config { ServiceURL = "http://ec2.test" })
+    private sealed class Ec2WithOneEndpoint() : AmazonEC2Client("test", "test", new AmazonEC2Config { ServiceURL = "http://ec2.test" })
     {
         public override Task<DescribeVpcEndpointConnectionsResponse> DescribeVpcEndpointConnectionsAsync(
             DescribeVpcEndpointConnectionsRequest request, CancellationToken cancellationToken = default) =>

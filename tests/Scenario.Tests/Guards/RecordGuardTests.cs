@@ -19,7 +19,7 @@ public sealed class RecordGuardTests : GuardScenario
     {
         var known = new KnownParameters();
         var recorder = known.NewRecorder();
-        recorder.InnerHandler = new AcceptedWrite();
+        recorder.InnerHandler = new AcceptingHandler();
         List<string> names = ["/a", "/b"];
         foreach (var name in names)
         {
@@ -63,7 +63,7 @@ public sealed class RecordGuardTests : GuardScenario
         async Task<IEnumerable<string>> ChangedUsersAsync(DeployedCommit deployed)
         {
             var record = new DeploymentRecord(new() { Definitions = new(From: $"{deployed}") }, new());
-            using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow: false, Advice.Deploy);
+            using var reader = new ForeignChangeReader(Context, record, isMainWorkflow: false, Advice.Deploy);
             var removals = RemovalPolicy.AllOf(await reader.OfDefinitionsAsync(cluster: null, Lab.Cancellation));
             return removals.Select(removal => removal.Name).Where(name => name.StartsWith("user ", StringComparison.Ordinal)).Order();
         }
@@ -118,12 +118,12 @@ public sealed class RecordGuardTests : GuardScenario
         async Task<bool> IsComparedAsync(string variable, string value, bool isPreview)
         {
             var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [variable] = value };
-            Invocation.Current = new(Lab.Profile, [], []) { Variable = job.GetValueOrDefault };
+            Invocation.Current = new(Lab.Profile, [], []) { GetVariable = job.GetValueOrDefault };
             return await new RemovalGuard(Context, null) { IsPreview = isPreview }.ReadChangesAsync(Lab.Cancellation) is not [];
         }
     }
 
-    private sealed class AcceptedWrite : Amazon.Runtime.Internal.PipelineHandler
+    private sealed class AcceptingHandler : Amazon.Runtime.Internal.PipelineHandler
     {
         public override Task<T> InvokeAsync<T>(Amazon.Runtime.IExecutionContext executionContext) =>
             Task.FromResult((T)(object)new PutParameterResponse { Version = 1 });

@@ -33,14 +33,14 @@ public sealed class RestoreStepGuardTests : GuardScenario
         await SnapshotAsync("second");
         var record = new RestoreRecord("", "first", [], Undo: null, HasState: true);
         var books = RestoreRequest.Read(indices: "books");
-        var everything = RestoreRequest.Read();
+        var fullRestore = RestoreRequest.Read();
 
         Assert.True((await ResumeAsync(books with { ReplacesExisting = true }, record)).Replaced.IsEmpty);
         await Lab.SendAsync("DELETE", "/books");
         Assert.EndsWith("from second", $"{await ResumeAsync(books, record)}");
-        Assert.EndsWith("from first", $"{await ResumeAsync(everything, record)}");
-        Assert.EndsWith("from first", $"{await ResumeAsync(everything, record with { SnapshotsUntil = cutoff })}");
-        Assert.EndsWith("from second", $"{await ResumeAsync(everything, record with { Snapshot = "deleted" })}");
+        Assert.EndsWith("from first", $"{await ResumeAsync(fullRestore, record)}");
+        Assert.EndsWith("from first", $"{await ResumeAsync(fullRestore, record with { SnapshotsUntil = cutoff })}");
+        Assert.EndsWith("from second", $"{await ResumeAsync(fullRestore, record with { Snapshot = "deleted" })}");
         Assert.EndsWith("from second", $"{await ResumeAsync(SecurityRequest, record, Lab.SecurityIndex)}");
 
         async Task<RestorePlans> ResumeAsync(RestoreRequest request, RestoreRecord saved, params string[] lost)
@@ -48,7 +48,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
             await SaveRecordAsync(request, saved);
             var session = await ConnectAsync(request);
             var target = await RestoreSite.ReadAsync(session.Client, Lab.Cancellation);
-            target = target with { Lost = lost.ToDictionary(index => index, _ => new int[1]) };
+            target = target with { LostShardsByIndex = lost.ToDictionary(index => index, _ => new int[1]) };
             return await new RestorePlanner(session).PlanAsync(request, target);
         }
     }
@@ -58,15 +58,18 @@ public sealed class RestoreStepGuardTests : GuardScenario
     {
         var restoreBooks = RestoreDataCommand.For(RestoreRequest.Read(indices: "books"));
         await SaveRecordAsync(SecurityRequest, new("", "any", [], Undo: null));
-        Assert.True(await RestoreDataCommand.For(SecurityRequest).LeavesWorkAsync(NewRun(), new IOException()));
-        Assert.False(await restoreBooks.LeavesWorkAsync(NewRun(), new IOException()));
+        Assert.True(await RestoreDataCommand.For(SecurityRequest).LeavesUnfinishedWorkAsync(NewRun(), new IOException()));
+        Assert.False(await restoreBooks.LeavesUnfinishedWorkAsync(NewRun(), new IOException()));
 
         var settings = LifecycleHold.MarkOnlySettings(LifecycleMark.Blank);
         await Lab.SendAsync("PUT", "/held", JsonSerializer.Serialize(new { settings }));
-        var run = NewRun() with { Work = new(Context.UnderWay, new("RestoreData", "ada", Lab.Clock.Now), [], _ => WorkHandling.Leaves) };
+        var run = NewRun() with
+        {
+            Work = new(Context.UnfinishedWorkStore, new("RestoreData", "ada", Lab.Clock.Now), [], _ => WorkHandling.LeavesUnfinished)
+        };
         await Assert.ThrowsAsync<StageException>(() => restoreBooks.RunAsync(run));
 
-        Assert.True(await restoreBooks.LeavesWorkAsync(NewRun(), new IOException()));
+        Assert.True(await restoreBooks.LeavesUnfinishedWorkAsync(NewRun(), new IOException()));
     }
 
     [Fact]
@@ -74,7 +77,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
     public void Restore_WhoseRequestGotNoResponse_KeepsIlmOnHold()
     {
         var record = new WorkRecord("RestoreData", "ada", Lab.Clock.Now);
-        var run = NewRun() with { Work = new(Context.UnderWay, record, [record], _ => WorkHandling.Resumes) };
+        var run = NewRun() with { Work = new(Context.UnfinishedWorkStore, record, [record], _ => WorkHandling.Resumes) };
         var cause = new ElasticsearchException("restore", new("http://node.test"), null, ElasticsearchException.TypeNoAnswer, "cut off");
 
         Assert.False(RestoredLifecycles.MayResumeIlmAfter(run, new("stopped", "repeat", cause)));
@@ -122,21 +125,21 @@ public sealed class RestoreStepGuardTests : GuardScenario
     public async Task Restore_ThatLosesKibanasToken_IsRefusedOnlyThroughRunCommand()
     {
         await SaveAsOldClusterAsync();
-        var network = HttpTransport.TestOverride!;
-        var foreign = SecurityRequest with { From = "old/" };
+        var originalTransport = HttpTransport.TestOverride!;
+        var foreignRequest = SecurityRequest with { From = "old/" };
         var target = await RestoreSite.ReadAsync(await Lab.ClientAsync(), Lab.Cancellation);
 
         await PreviewAsync(SecurityRequest, usesRunCommand: true, hasKibana: true);
-        await PreviewAsync(foreign, usesRunCommand: true, hasKibana: false);
-        await PreviewAsync(foreign, usesRunCommand: false, hasKibana: true);
-        var refusal = await Assert.ThrowsAsync<StageException>(() => PreviewAsync(foreign, usesRunCommand: true, hasKibana: true));
+        await PreviewAsync(foreignRequest, usesRunCommand: true, hasKibana: false);
+        await PreviewAsync(foreignRequest, usesRunCommand: false, hasKibana: true);
+        var refusal = await Assert.ThrowsAsync<StageException>(() => PreviewAsync(foreignRequest, usesRunCommand: true, hasKibana: true));
 
         Assert.Contains("new service token", refusal.Message);
 
         async Task PreviewAsync(RestoreRequest request, bool usesRunCommand, bool hasKibana)
         {
             // The lab removes the override when it ends.
-            HttpTransport.TestOverride = usesRunCommand ? ca => new AsRunCommand(network(ca)) : network;
+            HttpTransport.TestOverride = usesRunCommand ? ca => new FakeRunCommandHandler(originalTransport(ca)) : originalTransport;
             var session = await ConnectAsync(request, hasKibana);
             await new StateRestore(session).PreviewAsync(new(request, SnapshotOf(RestoreRequest.Security), target));
         }
@@ -190,7 +193,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
 
         await runner.RunAsync(() => Lab.MustAsync("RestoreData --restore-indices books --restore-prefix x-"));
 
-        Assert.DoesNotContain("are reduced", Lab.Printed);
+        Assert.DoesNotContain("are reduced", Lab.Transcript);
         Assert.DoesNotContain(runner.Writes, write => write.Name == "POST /_ilm/stop");
     }
 
@@ -218,7 +221,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
 
         await runner.RunAsync(() => Lab.MustAsync("RestoreData --restore-features global-state"));
 
-        Assert.Contains("cluster/ was not applied, because some files cannot be read", Lab.Printed);
+        Assert.Contains("cluster/ was not applied, because some files cannot be read", Lab.Transcript);
 
         // One write puts the setting back. Two more change and reset it, so that Elasticsearch reads it again.
         Assert.Equal(3, runner.Writes.Count(write => write.Name == "PUT /_cluster/settings"));
@@ -256,7 +259,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
         return await RestoreSession.ConnectAsync(NewRun(), cluster, request);
     }
 
-    private sealed class AsRunCommand(HttpMessageHandler inner) : DelegatingHandler(inner)
+    private sealed class FakeRunCommandHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {

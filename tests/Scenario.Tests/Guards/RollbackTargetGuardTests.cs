@@ -48,7 +48,7 @@ public sealed class RollbackTargetGuardTests : GuardScenario
             Infra = cluster.Infra,
             Change = new() { Revisions = new Dictionary<string, string>() },
             PreviousRevisions = new Dictionary<string, Revision> { [Slot] = before },
-            Present = new Dictionary<string, Revision> { [Slot] = current, ["es-b1"] = revisions["es-b1"] },
+            CurrentRevisions = new Dictionary<string, Revision> { [Slot] = current, ["es-b1"] = revisions["es-b1"] },
             Services = revisions.Keys.ToDictionary(slot => slot, _ => SlotService.Absent),
             InstanceTypes = cluster.Infra.Slots.ToLookup(slot => slot.Name, slot => slot.InstanceType),
             StoredSecrets = new Dictionary<string, long>(),
@@ -63,14 +63,14 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     public void Value_OfAnEarlierFailedAttempt_IsNoCorrection()
     {
         var rejection = new Rejection(new("second try"), new("good")) { EarlierAttempts = [new("first try")] };
-        var facts = new RollbackFacts(new() { Nodes = new("good"), Rejections = [rejection] }, "first try", With("first try"))
+        var facts = new RollbackFacts(new() { Nodes = new("good"), Rejections = [rejection] }, "first try", ManifestWith("first try"))
         {
-            ManifestOf = part => part?.Content is { } value ? With(value) : null,
+            ManifestOf = part => part?.Content is { } value ? ManifestWith(value) : null,
         };
 
         Assert.True(RollbackVerdict.Of(facts).BlocksNodeUpdates);
 
-        static Manifest With(string value) => new([(new Item(ItemKind.NodeSetting, "any"), value)]);
+        static Manifest ManifestWith(string value) => new([(new Item(ItemKind.NodeSetting, "any"), value)]);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class RollbackTargetGuardTests : GuardScenario
         Assert.True(IsUnfinished(NodeChangeState.Partial));
         Assert.False(IsUnfinished(NodeChangeState.Finished));
         Assert.False((next with { Rollback = null }).IsHeldBack);
-        Assert.False((next with { Wanted = new(Allowing(RollbackVerdict.ConsentName)) }).IsHeldBack);
+        Assert.False((next with { Wanted = new(SettingsAllowing(RollbackVerdict.ConsentName)) }).IsHeldBack);
         await Assert.ThrowsAsync<HeldBackException>(() => new RollbackInEffect(next, cluster).RollAsync(NewRun(), "any"));
         Assert.Empty(await BlockedSlotChanges.ReadAsync(Context, [.. PlannedNode.Of(Context.Settings.Infra.Slots)], Lab.Cancellation));
 

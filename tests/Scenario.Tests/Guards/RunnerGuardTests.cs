@@ -23,11 +23,11 @@ public sealed class RunnerGuardTests : GuardScenario
     [Fact]
     public async Task Command_AndItsPreview_WaitForBlockingWorkAndANewerRelease()
     {
-        await Context.UnderWay.WriteAsync([new("Destroy", "ada", Lab.Clock.Now)]);
+        await Context.UnfinishedWorkStore.WriteAsync([new("Destroy", "ada", Lab.Clock.Now)]);
         await Assert.ThrowsAnyAsync<StageException>(() => RunAsync(isDryRun: true));
         await Assert.ThrowsAnyAsync<StageException>(() => RunAsync(isDryRun: false));
 
-        await Context.UnderWay.DeleteAsync();
+        await Context.UnfinishedWorkStore.DeleteAsync();
         await RunAsync(isDryRun: false);
 
         new SimulatedTeam(Lab).RewriteRecord(text => text.Replace(QuorumRelease.Current, "99.0.0"));
@@ -44,8 +44,8 @@ public sealed class RunnerGuardTests : GuardScenario
     [Fact]
     public async Task RefusedJob_IsFollowedByARenewalOnlyInARealDeployment()
     {
-        Invocation.Current = new(Lab.Profile, [], []) { Variable = name => name == "GITHUB_ACTIONS" ? "true" : null };
-        var refused = new ProbeCommand(_ => throw new HeldBackException("sparse", "clone") { IsIncomplete = true }, Effect.Reads);
+        Invocation.Current = new(Lab.Profile, [], []) { GetVariable = name => name == "GITHUB_ACTIONS" ? "true" : null };
+        var refused = new ProbeCommand(_ => throw new HeldBackException("sparse", "clone") { IsCheckoutIncomplete = true }, Effect.Reads);
 
         Assert.True(await RenewsAsync([refused, new RollServiceCommand()], isDryRun: false));
         Assert.False(await RenewsAsync([refused, new RollServiceCommand()], isDryRun: true));
@@ -67,7 +67,7 @@ public sealed class RunnerGuardTests : GuardScenario
 
         run.Results.Store(Task.FromException<RollPreview>(new NotCheckedException("denied")));
         await AllGuards.RequireAsync(run, GuardPoint.FirstStop);
-        Assert.Contains(("roll", "denied"), run.Unchecked);
+        Assert.Contains(("roll", "denied"), run.SkippedGuards);
 
         run.Results.Store(Task.FromException<RollPreview>(new TransientPortException("cut off")));
         await Assert.ThrowsAsync<TransientPortException>(() => AllGuards.RequireAsync(run, GuardPoint.FirstStop));
@@ -77,7 +77,7 @@ public sealed class RunnerGuardTests : GuardScenario
     public async Task FailedRead_OfAnOptionalGuard_EndsADeployment()
     {
         await Secrets.WriteAsync(Names.TlsState, "damaged", overwrite: true, Lab.Cancellation);
-        var run = new GuardedRun(NewRun()) { Removals = new(Context, null) };
+        var run = new GuardedRun(NewRun()) { RemovalGuard = new(Context, null) };
 
         await Assert.ThrowsAnyAsync<StageException>(() => AllGuards.RequireAsync(run, GuardPoint.Provision));
     }
@@ -85,11 +85,11 @@ public sealed class RunnerGuardTests : GuardScenario
     [Fact]
     public async Task Task_WithoutItsSecret_IsRefusedUnlessAPlannedUpdateMayProvideIt()
     {
-        var run = new GuardedRun(NewRun()) { IsPreview = true, Removals = new(Context, null) };
+        var run = new GuardedRun(NewRun()) { IsPreview = true, RemovalGuard = new(Context, null) };
         var update = new StackPlan([], 0, ChangesState: true, []);
         run.Results.Store(Task.FromResult(update));
         await AllGuards.RequireAsync(run, GuardPoint.Rolling);
-        Assert.Empty(run.Unchecked);
+        Assert.Empty(run.SkippedGuards);
 
         await GuardCase.All.Single(each => each.Guard == "task-conditions").SetUp(Lab);
         await AllGuards.RequireAsync(run, GuardPoint.Rolling);
@@ -128,7 +128,7 @@ public sealed class RunnerGuardTests : GuardScenario
     [Fact]
     public async Task Halt_OfAPreview_IsARefusalUnlessAnotherRunIsAtWork()
     {
-        var haltedPreview = new RollPreview("any", true, null) { Halt = new("green", "a shard recovers", "wait") };
+        var haltedPreview = new RollPreview("any", true, null) { HaltReason = new("green", "a shard recovers", "wait") };
         var run = new GuardedRun(NewRun()) { IsPreview = true };
         run.Results.Store(Task.FromResult(haltedPreview));
         run.Results.Store(Task.FromResult(new StackPlan([], 0, ChangesState: true, [])));
@@ -147,7 +147,7 @@ public sealed class RunnerGuardTests : GuardScenario
     public async Task FailedRestore_ResumesIlmOnlyIfItKnowsTheStateAndMayStillWrite()
     {
         var record = new WorkRecord("RestoreData", "ada", Lab.Clock.Now);
-        var run = NewRun() with { Work = new(Context.UnderWay, record, [record], _ => WorkHandling.Resumes) };
+        var run = NewRun() with { Work = new(Context.UnfinishedWorkStore, record, [record], _ => WorkHandling.Resumes) };
         var refusal = new StageException("refused", "repeat");
 
         Assert.True(RestoredLifecycles.MayResumeIlmAfter(run, refusal));
@@ -161,22 +161,23 @@ public sealed class RunnerGuardTests : GuardScenario
         Assert.False(RestoredLifecycles.MayResumeIlmAfter(run, refusal));
     }
 
-    private sealed record ProbeCommand(Func<CommandRun, Task> Act, Effect Does = Effect.ChangesCluster, bool Shares = true) : Command
+    private sealed record ProbeCommand(
+        Func<CommandRun, Task> OnRun, Effect DeclaredEffect = Effect.ChangesCluster, bool UsesSharedFacts = true) : Command
     {
-        public override Effect Effect => Does;
+        public override Effect Effect => DeclaredEffect;
 
-        public override bool SharesFacts => Shares;
+        public override bool UsesFactCache => UsesSharedFacts;
 
-        public override Advice Finish => Advice.To(Name);
+        public override Advice ResumeCommand => Advice.To(Name);
 
         public override Task<WorkHandling> HandleUnfinishedWorkAsync(CommandRun run, WorkRecord earlier) =>
-            Task.FromResult(WorkHandling.Waits);
+            Task.FromResult(WorkHandling.IsRefused);
 
         public override Task<StageOutcome> PreviewAsync(CommandRun run) => RunAsync(run);
 
         public override async Task<StageOutcome> RunAsync(CommandRun run)
         {
-            await Act(run);
+            await OnRun(run);
             return StageOutcome.Unchanged(Name, "done");
         }
     }

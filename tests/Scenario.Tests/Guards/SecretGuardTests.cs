@@ -19,8 +19,8 @@ public sealed class SecretGuardTests : GuardScenario
         string[] keys = [$"{Names.Path}/kibana/saved-objects-key", $"{Names.Path}/kibana/session-key"];
         var lost = new LostParameters(Names, "any", keys, [], [], new HashSet<string>());
 
-        Assert.NotNull(SecretGuards.Evaluate(new SecretGuards.Loss(Allowing("saved-objects-key"), lost, [])));
-        Assert.Null(SecretGuards.Evaluate(new SecretGuards.Loss(Allowing("saved-objects-key", "session-key"), lost, [])));
+        Assert.NotNull(SecretGuards.Evaluate(new SecretGuards.LostSecrets(SettingsAllowing("saved-objects-key"), lost, [])));
+        Assert.Null(SecretGuards.Evaluate(new SecretGuards.LostSecrets(SettingsAllowing("saved-objects-key", "session-key"), lost, [])));
     }
 
     [Fact]
@@ -28,11 +28,11 @@ public sealed class SecretGuardTests : GuardScenario
     {
         string[] lost = [Names.TrustedCas, Names.Key(1, "es-a1")];
         foreach (var name in lost) await Secrets.DeleteAsync(name, Lab.Cancellation);
-        Assert.Null(SecretGuards.Evaluate((await SecretGuards.ReadLossAsync(new(NewRun())))!));
+        Assert.Null(SecretGuards.Evaluate((await SecretGuards.ReadLostSecretsAsync(new(NewRun())))!));
 
         await Secrets.DeleteAsync(Names.CurrentCa, Lab.Cancellation);
 
-        var refusal = SecretGuards.Evaluate((await SecretGuards.ReadLossAsync(new(NewRun())))!);
+        var refusal = SecretGuards.Evaluate((await SecretGuards.ReadLostSecretsAsync(new(NewRun())))!);
         Assert.All(lost, name => Assert.Contains(name, refusal?.What));
     }
 
@@ -101,7 +101,7 @@ public sealed class SecretGuardTests : GuardScenario
         var rolls = 0;
         var rotation = new CertificateRotation(Secrets, Names, cluster.Infra, material, (_, _) => Task.FromResult(++rolls), Lab.Clock)
         {
-            SlotsBehind = new CertificatesInEcs(cluster).OutdatedSlotsAsync,
+            FindOutdatedSlots = new CertificatesInEcs(cluster).OutdatedSlotsAsync,
         };
 
         await Assert.ThrowsAsync<StageException>(() => rotation.RunAsync(Lab.Cancellation));
@@ -120,12 +120,12 @@ public sealed class SecretGuardTests : GuardScenario
         await Context.Deployed.RecordAsync(rollback, Lab.Cancellation);
         Assert.Contains("is due", (await renewal.RunAsync(NewRun())).Summary);
 
-        var partial = new DeploymentStep(StepKind.Nodes, StepState.Begun)
+        var partialStep = new DeploymentStep(StepKind.Nodes, StepState.Begun)
         {
             Part = new("next"),
             Point = new("roll", new Dictionary<string, string>()),
         };
-        await Context.Deployed.RecordAsync(partial, Lab.Cancellation);
+        await Context.Deployed.RecordAsync(partialStep, Lab.Cancellation);
         Assert.Contains("is due", (await renewal.RunAsync(NewRun())).Summary);
 
         Context.Deployed.DetachEntry();

@@ -35,8 +35,8 @@ public sealed class StackGuardTests : GuardScenario
 
         async Task<GraphResource?> FindAsync(KeyMetadata? key, params string[] allowed)
         {
-            using var kms = new OneKey(key);
-            using var stack = await OpenAsync(Allowing(allowed), StackClients.Of(Context.Aws) with { Kms = () => kms });
+            using var kms = new KmsWithOneKey(key);
+            using var stack = await OpenAsync(SettingsAllowing(allowed), StackClients.Of(Context.Aws) with { Kms = () => kms });
             return await new LostKey(stack, Lab.Cancellation).FindAsync(plan);
         }
     }
@@ -45,8 +45,9 @@ public sealed class StackGuardTests : GuardScenario
     public async Task Lock_OfAnyRecordedRunThatDied_IsRemoved()
     {
         var now = Lab.Clock.Now;
-        var dead = new EngineRun(new("ada", "runner", 1, now), "elsewhere", HeldClusterLock: true, now.AddMinutes(1));
-        await new StackRecord(null, [dead with { Runner = new("bob", "desk", 1, now) }, dead]).WriteAsync(Context.Aws.Ssm, Lab.Settings);
+        var deadRun = new EngineRun(new("ada", "runner", 1, now), "elsewhere", HeldClusterLock: true, now.AddMinutes(1));
+        await new StackRecord(null, [deadRun with { Runner = new("bob", "desk", 1, now) }, deadRun])
+            .WriteAsync(Context.Aws.Ssm, Lab.Settings);
         var locked = new StackLockedException("any", $"locked by 1 lock(s): created by ada@runner (pid 1) at {now:O}", "unlock");
         using var stack = await OpenAsync(Context.Settings, StackClients.Of(Context.Aws) with { HoldsClusterLock = true });
         var attempts = 0;
@@ -92,23 +93,24 @@ public sealed class StackGuardTests : GuardScenario
         var deletePlan = NoChange with { Steps = [.. volumes.Select(each => new PlannedStep(each.Urn, each.Type, OperationType.Delete))] };
         var balancerProblem = Problem.Of(new BalancerReplacementException("replaced", "allow it"))!;
 
-        Assert.Null(To(Context.Settings).CheckPins());
+        Assert.Null(ChangeTo(Context.Settings).CheckPins());
         Assert.True(IsOldPinProblem(before with { Tag = "other" }));
         Assert.True(IsOldPinProblem(before with { Unpinned = "other" }));
         Assert.False(IsOldPinProblem(before with { Tag = "other", Unpinned = "other" }));
-        Assert.Null(To(otherSlots).CheckRollIsPossible());
-        Assert.Null(To(Context.Settings with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
-        Assert.NotNull(To(otherSlots with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
-        Assert.Contains("would no longer vote", To(Context.Settings, deletePlan).CheckUpdateIsSafe()?.What);
-        Assert.Same(balancerProblem, To(Context.Settings).WithProfileOverrideHint(balancerProblem));
+        Assert.Null(ChangeTo(otherSlots).CheckRollIsPossible());
+        Assert.Null(ChangeTo(Context.Settings with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
+        Assert.NotNull(ChangeTo(otherSlots with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
+        Assert.Contains("would no longer vote", ChangeTo(Context.Settings, deletePlan).CheckUpdateIsSafe()?.What);
+        Assert.Same(balancerProblem, ChangeTo(Context.Settings).WithProfileOverrideHint(balancerProblem));
 
-        PlannedChange To(QuorumSettings settings, StackPlan? plan = null) =>
+        PlannedChange ChangeTo(QuorumSettings settings, StackPlan? plan = null) =>
             new(settings, new(settings, before), before, plan ?? NoChange, settings);
 
         bool IsOldPinProblem(KeptPlan now)
         {
             var settings = Context.Settings;
-            var change = new PlannedChange(settings, new(settings, before), now, NoChange, settings) { MissingPin = new("none", "pin") };
+            var change =
+                new PlannedChange(settings, new(settings, before), now, NoChange, settings) { MissingPinError = new("none", "pin") };
             return change.CheckPins()!.IsWarning;
         }
     }
@@ -125,10 +127,10 @@ public sealed class StackGuardTests : GuardScenario
         var outputs = StackSlots.SavedOutputs(stack.State.Graph)! with { KmsKeyArn = "given" };
         var graph = stack.State.Graph with { Outputs = JsonSerializer.SerializeToElement(outputs, JsonSerializerOptions.Web) };
 
-        Require(Volume("a", "default"));
-        Assert.Throws<StageException>(() => Require(Volume("a", "default"), Volume("b", "given")));
+        RequireKeyKept(Volume("a", "default"));
+        Assert.Throws<StageException>(() => RequireKeyKept(Volume("a", "default"), Volume("b", "given")));
 
-        void Require(params GraphResource[] volumes) =>
+        void RequireKeyKept(params GraphResource[] volumes) =>
             FixedOptions.RequireKmsKeyKept(graph with { Resources = volumes }, Context.Settings.Infra with { KmsKey = "aws" });
     }
 
@@ -137,8 +139,8 @@ public sealed class StackGuardTests : GuardScenario
     {
         string[] names = ["a", "b"];
         await SaveAsync([.. names.Select(name => Resource("aws:iam/role:Role", name, new { name }) with { IsAdopted = true })]);
-        using var oneAllowed = await OpenAsync(Allowing("forget-a"));
-        using var bothAllowed = await OpenAsync(Allowing("forget-a", "forget-b"));
+        using var oneAllowed = await OpenAsync(SettingsAllowing("forget-a"));
+        using var bothAllowed = await OpenAsync(SettingsAllowing("forget-a", "forget-b"));
 
         Assert.DoesNotContain("would forget", new GuessedImports(oneAllowed).AddTo(NoChange).Warnings[0]);
         Assert.Contains("would forget", new GuessedImports(bothAllowed).AddTo(NoChange).Warnings[0]);
@@ -155,11 +157,11 @@ public sealed class StackGuardTests : GuardScenario
 
         Assert.Empty((await RepairAsync(graph, new PendingOperation("updating", role))).Pending);
         Assert.Null(RepairNote.ReadFrom((await RepairAsync(graph with { Outputs = JsonSerializer.SerializeToElement(note) })).Graph));
-        Assert.Empty((await RepairAsync(With(role, role with { IsSuperseded = true }))).WronglySuperseded);
-        Assert.Empty(Adoption.CandidatesIn(await RepairAsync(With(role with { IsPendingReplacement = true }))));
-        Assert.Empty((await RepairAsync(With(role with { IsAdopted = true }))).UnreadImports);
+        Assert.Empty((await RepairAsync(GraphWith(role, role with { IsSuperseded = true }))).WronglySuperseded);
+        Assert.Empty(Adoption.CandidatesIn(await RepairAsync(GraphWith(role with { IsPendingReplacement = true }))));
+        Assert.Empty((await RepairAsync(GraphWith(role with { IsAdopted = true }))).UnreadImports);
 
-        ResourceGraph With(params GraphResource[] roles) =>
+        ResourceGraph GraphWith(params GraphResource[] roles) =>
             graph with { Resources = [.. graph.Resources.Where(each => each.Urn != role.Urn), .. roles] };
     }
 
@@ -170,7 +172,8 @@ public sealed class StackGuardTests : GuardScenario
         Lab.SetInfraOption("allow", "balancer");
         PlannedStep[] steps = [new("urn::balancer", AwsTypes.Balancer, OperationType.Replace)];
 
-        Assert.Throws<BalancerReplacementException>(() => BalancerGuard.Require(steps, StackState.Missing.Graph, Lab.Settings.Consent));
+        Assert.Throws<BalancerReplacementException>(
+            () => BalancerGuard.RequireNoReplacement(steps, StackState.Missing.Graph, Lab.Settings.Consent));
     }
 
     [Fact]
@@ -216,7 +219,7 @@ public sealed class StackGuardTests : GuardScenario
         return ClusterStack.OpenAsync(access, settings, canWrite: true, Lab.Quiet, Lab.Cancellation);
     }
 
-    private sealed class OneKey(KeyMetadata? key)
+    private sealed class KmsWithOneKey(KeyMetadata? key)
         : AmazonKeyManagementServiceClient("test", "test", new AmazonKeyManagementServiceConfig { ServiceURL = "http://127.0.0.1:1" })
     {
         public override Task<DescribeKeyResponse> DescribeKeyAsync(string keyId, CancellationToken cancellationToken = default) =>

@@ -36,7 +36,7 @@ public sealed class StackStepGuardTests : GuardScenario
         var context = ContextOf(Context.Settings with { Origin = null, Provision = new() { Allow = ["es-a1-data"], Refresh = false } });
         var update = new StackUpdate(context, Lab.Quiet) { IsPartOfDeployment = true };
         var guard = new SlotGuard(context);
-        var changes = new List<(Change, bool ReadsAfresh)>();
+        var changes = new List<(Change, bool BypassesCache)>();
         Assert.True(await BypassesCacheAsync(context, () => update.PlanAsync(Lab.Cancellation)));
         context.Aws.Changes.Listener = async change => changes.Add((change, await BypassesCacheAsync(context, () => Task.CompletedTask)));
         var runner = new Runner { DiesAfter = "es-a1-data" };
@@ -106,7 +106,7 @@ public sealed class StackStepGuardTests : GuardScenario
         await EditStateAsync(graph =>
         {
             var outputs = JsonObject.Create(graph.Outputs)!;
-            outputs.Remove(QuorumRelease.Output);
+            outputs.Remove(QuorumRelease.OutputName);
             return graph with { Outputs = JsonSerializer.SerializeToElement(outputs) };
         });
 
@@ -152,20 +152,21 @@ public sealed class StackStepGuardTests : GuardScenario
     {
         var context = ContextOf(Context.Settings);
         var cluster = await context.ReadClusterAsync(Lab.Cancellation);
-        var stop = new SynchronousProgress<StageProgress>(_ => throw new OperationCanceledException());
+        var cancelOnProgress = new SynchronousProgress<StageProgress>(_ => throw new OperationCanceledException());
 
         Assert.True(await BypassesCacheAsync(context, () => new CertificatesInEcs(cluster).OutdatedSlotsAsync(TlsState.First, default)));
         Assert.True(await BypassesCacheAsync(context, BeginRemovalAsync));
 
         Task BeginRemovalAsync() =>
-            Assert.ThrowsAsync<OperationCanceledException>(() => new LeavingSlots(context).RemoveAsync(cluster, stop, Lab.Cancellation));
+            Assert.ThrowsAsync<OperationCanceledException>(
+                () => new LeavingSlots(context).RemoveAsync(cluster, cancelOnProgress, Lab.Cancellation));
     }
 
     [Fact]
     public async Task Destroy_ThatResumesAnotherCommandLine_ChecksItsNames()
     {
         var earlier = new WorkRecord("Destroy", "ada", Lab.Clock.Now);
-        var run = NewRun() with { Work = new(Context.UnderWay, earlier, [earlier], _ => WorkHandling.Resumes) };
+        var run = NewRun() with { Work = new(Context.UnfinishedWorkStore, earlier, [earlier], _ => WorkHandling.Resumes) };
 
         var refusal = await Assert.ThrowsAnyAsync<StageException>(() => new DestroyCommand("misspelt", Confirm: null).RunAsync(run));
 
@@ -174,7 +175,7 @@ public sealed class StackStepGuardTests : GuardScenario
 
     [Theory]
     [InlineData(null, null)]
-    [InlineData("es-a1-data+es-b1-data+es-c1-data", Overlaps.DeletingDataMarker)]
+    [InlineData("es-a1-data+es-b1-data+es-c1-data", WorkConditions.DeletingDataMarker)]
     public async Task Destroy_BeforeItDeletesAResource_HasRecordedItsIntent(string? data, string? goal)
     {
         var run = NewDestroyRun();
@@ -184,7 +185,7 @@ public sealed class StackStepGuardTests : GuardScenario
 
         Assert.EndsWith(RecordName.UnfinishedWork, runner.Writes[0].Name);
         Assert.True(run.Work.HasChanged);
-        Assert.Equal(goal, Assert.Single((await Context.UnderWay.ReadAsync(Lab.Cancellation))!).Goal);
+        Assert.Equal(goal, Assert.Single((await Context.UnfinishedWorkStore.ReadAsync(Lab.Cancellation))!).Goal);
         Assert.Equal(data is null, Context.Deployed.StepOf(StepKind.Volumes) is null);
     }
 
@@ -201,7 +202,10 @@ public sealed class StackStepGuardTests : GuardScenario
         : resource;
 
     private CommandRun NewDestroyRun() =>
-        NewRun() with { Work = new(Context.UnderWay, new("Destroy", "ada", Lab.Clock.Now), [], _ => WorkHandling.Leaves) };
+        NewRun() with
+        {
+            Work = new(Context.UnfinishedWorkStore, new("Destroy", "ada", Lab.Clock.Now), [], _ => WorkHandling.LeavesUnfinished)
+        };
 
     /// <summary>Returns whether the context sees, after the action, what another run wrote before it.</summary>
     private async Task<bool> BypassesCacheAsync(StageContext context, Func<Task> action)

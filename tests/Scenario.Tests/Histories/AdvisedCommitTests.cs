@@ -8,7 +8,7 @@ public sealed class AdvisedCommitTests : LabScenario
 {
     private const string DryRunFirst = "./build.sh Deploy --dry-run, and if its plan is what you expect";
 
-    internal override Shape Shape => SimulatedTeam.Start;
+    internal override Shape Shape => SimulatedTeam.StartShape;
 
     private SimulatedTeam Team => new(Lab);
 
@@ -40,11 +40,11 @@ public sealed class AdvisedCommitTests : LabScenario
     public async Task Advice_AfterANewReleaseHasProvisioned_NeverSwitchesToTheOlderOne(string? release)
     {
         Team.RewriteRecord(text => RecordWithRelease(release, text));
-        var updated = await Team.PushAsync();
+        var updateCommit = await Team.PushAsync();
         await Lab.MustAsync("ProvisionInfra");
         await Team.PushAsync();
 
-        Assert.Contains($"git switch --detach {updated[..8]} && ./build.sh ProvisionInfra", await AdviceToProvisionAsync());
+        Assert.Contains($"git switch --detach {updateCommit[..8]} && ./build.sh ProvisionInfra", await AdviceToProvisionAsync());
         Assert.Contains(DryRunFirst, await AdviceToDeployAsync());
     }
 

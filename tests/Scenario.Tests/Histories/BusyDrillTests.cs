@@ -14,8 +14,8 @@ public sealed class BusyDrillTests : LabScenario
     {
         using var other = new StageContext(Lab.Settings, Lab.Clock);
         await using var hold = await other.Lock.HoldAsync(Lab.Cancellation);
-        using var own = new StageContext(Lab.Settings, Lab.Clock) { Say = _ => { } };
-        var drill = new SingleRun(own);
+        using var drillContext = new StageContext(Lab.Settings, Lab.Clock) { Say = _ => { } };
+        var drill = new SingleRun(drillContext);
 
         await Assert.ThrowsAsync<RollLockedException>(() => drill.RunAsync(new RestoreDrillCommand(null), Lab.Cancellation));
 

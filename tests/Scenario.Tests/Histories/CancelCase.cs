@@ -7,7 +7,7 @@ using static Quorum.Testing.GuaranteeViolatedException;
 namespace Quorum.Scenarios.Histories;
 
 /// <summary>How a run is cancelled at one of its write requests.</summary>
-internal enum Cancel
+internal enum CancelTiming
 {
     /// <summary>The signal arrives while the write request is in flight.</summary>
     During,
@@ -29,7 +29,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
 
     private Facts _uninterruptedState = new();
 
-    public List<(InterruptionPoint Point, Cancel Cancel)> Histories { get; private set; } = [];
+    public List<(InterruptionPoint Point, CancelTiming Cancel)> Histories { get; private set; } = [];
 
     /// <summary>Plants a bug: the workflow step's shell does not forward the signal to the build.</summary>
     public bool LosesTheSignal { get; set; }
@@ -56,23 +56,23 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
         return new(lab, situation, savedState, initialState)
         {
             _uninterruptedState = await Facts.ReadAsync(lab, initialState),
-            Histories = [.. from point in points from cancel in CancelsAt(point) select (point, cancel)],
+            Histories = [.. from point in points from cancel in TimingsAt(point) select (point, cancel)],
         };
 
         // The interruption tests already kill a run at every write. This test only needs the next run to find an abandoned lock.
-        IEnumerable<Cancel> CancelsAt(InterruptionPoint point)
+        IEnumerable<CancelTiming> TimingsAt(InterruptionPoint point)
         {
-            yield return Cancel.During;
-            if (writeTimes[point.WriteIndex + 1] - writeTimes[point.WriteIndex] > SignalDelay) yield return Cancel.After;
-            if (point.Write.IsOfTheLock || point.Write.StopsANode) yield return Cancel.Killed;
+            yield return CancelTiming.During;
+            if (writeTimes[point.WriteIndex + 1] - writeTimes[point.WriteIndex] > SignalDelay) yield return CancelTiming.After;
+            if (point.Write.IsLockOperation || point.Write.StopsANode) yield return CancelTiming.Killed;
         }
     }
 
     /// <exception cref="GuaranteeViolatedException">The property is violated.</exception>
-    public async Task RunAsync(InterruptionPoint point, Cancel cancel)
+    public async Task RunAsync(InterruptionPoint point, CancelTiming cancel)
     {
         await lab.RestoreAsync(savedState);
-        if (cancel == Cancel.Killed) await KillAsync(point);
+        if (cancel == CancelTiming.Killed) await KillAsync(point);
         else await SignalAsync(point, cancel);
 
         var isLockLeft = IsLockHeld;
@@ -89,7 +89,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
     private Task KillAsync(InterruptionPoint point) =>
         new Runner(point.WriteIndex, lastWriteArrives: true).RunAsync(() => lab.RunAsync(situation.Command));
 
-    private async Task SignalAsync(InterruptionPoint point, Cancel cancel)
+    private async Task SignalAsync(InterruptionPoint point, CancelTiming cancel)
     {
         using var signal = new CancellationTokenSource();
         var writeReached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -100,7 +100,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
         var running = runner.RunAsync(async () => run = await lab.RunAsync(situation.Command, ctrlC: signal.Token));
         await Task.WhenAny(running, writeReached.Task);
         Require(writeReached.Task.IsCompleted, "the command wrote less than before");
-        if (cancel == Cancel.After)
+        if (cancel == CancelTiming.After)
         {
             await Task.WhenAny(running, lab.Clock.Delay(SignalDelay, lab.Cancellation));
             Signal();
@@ -118,7 +118,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
             if (writes++ != point.WriteIndex) return;
 
             writeReached.SetResult();
-            if (cancel == Cancel.During) Signal();
+            if (cancel == CancelTiming.During) Signal();
         }
 
         void Signal()

@@ -9,7 +9,7 @@ public sealed class CancelPropertyTests
     private const int SampledHistories = 2, ShownFailures = 3;
 
     /// <summary>The situations whose command is used in a GitHub workflow.</summary>
-    public static TheoryData<string> WorkflowSituations => [.. Names()];
+    public static TheoryData<string> WorkflowSituations => [.. SituationNames()];
 
     [Theory]
     [MemberData(nameof(WorkflowSituations))]
@@ -23,7 +23,7 @@ public sealed class CancelPropertyTests
     public Task Sample_OfThisSeed_StopsReportsAndLetsTheNextOneFinish()
     {
         var random = new SeededRandom(SampleSeed.Value);
-        var situation = Names().MinBy(_ => random.NextUInt64())!;
+        var situation = SituationNames().MinBy(_ => random.NextUInt64())!;
         return CheckHistoriesAsync(situation, all => all.OrderBy(_ => random.NextUInt64()).Take(SampledHistories));
     }
 
@@ -37,12 +37,12 @@ public sealed class CancelPropertyTests
         testCase.LosesTheSignal = true;
 
         var firstStop = testCase.Histories.Find(each => each.Point.Write.StopsANode).Point;
-        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(firstStop, Cancel.During));
+        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(firstStop, CancelTiming.During));
 
         Assert.StartsWith("a node was stopped after the cancel", violation.Message, StringComparison.Ordinal);
     }
 
-    private static IEnumerable<string> Names()
+    private static IEnumerable<string> SituationNames()
     {
         var files = Directory.GetFiles(Path.Combine(ProcessRun.Repository, ".github", "workflows"));
         var workflows = string.Concat(files.Select(File.ReadAllText));
@@ -53,7 +53,9 @@ public sealed class CancelPropertyTests
 
     private static async Task CheckHistoriesAsync(
         string name,
-        Func<IEnumerable<(InterruptionPoint Point, Cancel Cancel)>, IEnumerable<(InterruptionPoint Point, Cancel Cancel)>> choose)
+        Func<
+            IEnumerable<(InterruptionPoint Point, CancelTiming Cancel)>,
+            IEnumerable<(InterruptionPoint Point, CancelTiming Cancel)>> choose)
     {
         var situation = Situations.FindByName(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
@@ -67,7 +69,7 @@ public sealed class CancelPropertyTests
             var failure = await Record.ExceptionAsync(() => testCase.RunAsync(point, cancel));
             if (failure is null) continue;
 
-            var printed = failures.Count < ShownFailures ? $"\n{lab.Printed}" : "";
+            var printed = failures.Count < ShownFailures ? $"\n{lab.Transcript}" : "";
             failures.Add($"{cancel} at write {point.Number}, {point.Write.Name}: {failure.Message}{printed}\n");
         }
 

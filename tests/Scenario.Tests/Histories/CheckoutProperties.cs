@@ -10,7 +10,7 @@ internal static class CheckoutProperties
     private const int MaxFailuresShown = 2;
 
     /// <summary>A cluster with documents, a snapshot and a declared pipeline, deployed from a commit on main.</summary>
-    public static readonly Shape Start = Edits.Start.Then("from a commit", async lab =>
+    public static readonly Shape StartShape = Edits.StartShape.Then("from a commit", async lab =>
     {
         lab.Copy.Write("cluster/ingest/tidy.json", """{"processors":[]}""");
         lab.Commit("Start");
@@ -24,7 +24,7 @@ internal static class CheckoutProperties
     public static IEnumerable<History> Histories =>
         History.All.Where(history => !((string[])["ClusterName", "DeployRegion", "DeployAccount"]).Any(history.Name.Contains));
 
-    /// <summary>Commits the files of <see cref="Start"/> with one edit, or with none.</summary>
+    /// <summary>Commits the files of <see cref="StartShape"/> with one edit, or with none.</summary>
     /// <returns>The commit's id.</returns>
     public static string Commit(Lab lab, Edit? edit)
     {
@@ -52,7 +52,7 @@ internal static class CheckoutProperties
         foreach (var history in histories.OrderBy(_ => random.NextUInt64()).TakeWhile(_ => completed < max))
         {
             var variant = variants[random.NextUInt64() % (ulong)variants.Length];
-            await using var lab = await Lab.OpenAsync(Start);
+            await using var lab = await Lab.OpenAsync(StartShape);
             try
             {
                 if (await run(lab, history, variant)) completed++;
@@ -60,7 +60,7 @@ internal static class CheckoutProperties
             catch (GuaranteeViolatedException violation)
             {
                 completed++;
-                var printed = failures.Count < MaxFailuresShown ? $"\n{lab.Printed}" : "";
+                var printed = failures.Count < MaxFailuresShown ? $"\n{lab.Transcript}" : "";
                 failures.Add($"{history.Name}, {variant}: {violation.Message}{printed}");
             }
         }

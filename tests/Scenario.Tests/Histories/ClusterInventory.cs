@@ -38,7 +38,7 @@ internal sealed partial class ClusterInventory
         foreach (var (name, _) in settings.Where(setting => !setting.Key.StartsWith(AppliedRecord.Prefix, StringComparison.Ordinal)))
             inventory._amounts[$"setting {name}"] = 1;
 
-        foreach (var kind in Kind.InOrder.Except([Kind.Setting, Kind.Synonyms, Kind.Script]))
+        foreach (var kind in Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms, Kind.Script]))
             foreach (var definition in kind.Read((await lab.GetAsync(kind.Api)).AsObject())) inventory.Add(definition);
 
         var sets = (await lab.GetAsync("/_synonyms"))["results"]!.AsArray();

@@ -8,7 +8,7 @@ public sealed class EarlyLoginTests : LabScenario
 {
     private const int StatusOk = 200, StatusUnauthorized = 401;
 
-    internal override Shape Shape => SimulatedTeam.Start;
+    internal override Shape Shape => SimulatedTeam.StartShape;
 
     private SimulatedTeam Team => new(Lab);
 

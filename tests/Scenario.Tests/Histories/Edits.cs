@@ -31,7 +31,7 @@ internal static class Edits
     private const string Group = "NodeGroups.", Account = "000000000000", Subnet = "subnet-0123456789abcde";
 
     /// <summary>The cluster to which the edits apply. It has a deploy role.</summary>
-    public static readonly Shape Start = Shape.Empty
+    public static readonly Shape StartShape = Shape.Empty
         .With(("InfraOptions", "gitHubRepository=octo-org@1234/octo-repo@5678"))
         .Then("deployed", lab => lab.MustAsync("Deploy"));
 
@@ -112,7 +112,7 @@ internal static class Edits
     public static IEnumerable<string> UncoveredNames =>
     [
         .. Schema.Where(key => !EditsOf(key).Any()).Select(key => key.Name).Except(ExcludedSettings.Keys),
-        .. Kind.InOrder.Select(kind => kind.Folder).Except(Definitions.Keys),
+        .. Kind.InApplyOrder.Select(kind => kind.Folder).Except(Definitions.Keys),
     ];
 
     private static IEnumerable<Key> Schema =>
@@ -146,7 +146,7 @@ internal static class Edits
             : DerivedEdits(key);
         if (ReferencedFiles.TryGetValue(key.Name, out var files))
             return edits.Select(edit => edit with { Apply = edit.Apply + (lab => WriteAll(lab, files)) });
-        if (option?.Needs is not { } requiredKey) return edits;
+        if (option?.RequiresKey is not { } requiredKey) return edits;
 
         var prerequisite = EditsOf(Schema.Single(each => each.Name == (Setting.OfKey(requiredKey)?.Parameter ?? requiredKey))).First();
         return edits.Select(edit => edit.WithPrerequisite(prerequisite));
@@ -190,9 +190,9 @@ internal static class Edits
 
     private static IEnumerable<Edit> ClusterFolderEdits()
     {
-        foreach (var kind in Kind.InOrder.Where(kind => Definitions.ContainsKey(kind.Folder)))
+        foreach (var kind in Kind.InApplyOrder.Where(kind => Definitions.ContainsKey(kind.Folder)))
         {
-            var file = kind.IsOneFile ? $"cluster/{kind.Folder}.json" : $"cluster/{kind.Folder}/shop.json";
+            var file = kind.SharesOneFile ? $"cluster/{kind.Folder}.json" : $"cluster/{kind.Folder}/shop.json";
             var added = new Edit($"cluster/{kind.Folder}", lab => Write(lab, '1'));
             yield return added;
             yield return new Edit($"{added.Name}=changed", lab => Write(lab, '2')).WithPrerequisite(added);

@@ -13,7 +13,7 @@ public sealed class EditsTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Edit_OfTheStart_ChangesAFileAndIsGoodInput()
     {
-        await using var lab = await Lab.OpenAsync(Edits.Start with { Steps = [] });
+        await using var lab = await Lab.OpenAsync(Edits.StartShape with { Steps = [] });
         var start = SavedState.Read(lab.Root, lab.Clock.Now);
 
         Assert.All(Edits.All, edit =>

@@ -32,7 +32,7 @@ internal sealed partial class GraphCase
             if (refusal is GuaranteeViolatedException or InputException) continue;
 
             Assert.Null(refusal);
-            Moves[^1] += $" [{edit}]";
+            ActionLog[^1] += $" [{edit}]";
             return edit;
         }
 
@@ -60,10 +60,10 @@ internal sealed partial class GraphCase
     private async Task<(string Setting, bool IsStored)> StoreOrRemoveASecretAsync()
     {
         const string file = ".nuke/temp/secret.txt";
-        var (setting, stores) = ($"xpack.notification.slack.account.{Pick(["ops", "dev"])}.secure_url", Pick([true, true, false]));
-        lab.Copy.Write(file, $"not-a-real-secret-{++_number}");
-        await lab.MustAsync($"Keystore --keystore-setting {setting} {(stores ? $"--keystore-file {file}" : "--keystore-remove")}");
-        return (setting, stores);
+        var (setting, isStored) = ($"xpack.notification.slack.account.{Pick(["ops", "dev"])}.secure_url", Pick([true, true, false]));
+        lab.Copy.Write(file, $"not-a-real-secret-{++_nameCounter}");
+        await lab.MustAsync($"Keystore --keystore-setting {setting} {(isStored ? $"--keystore-file {file}" : "--keystore-remove")}");
+        return (setting, isStored);
     }
 
     private async Task RestartAsync() => await lab.MustAsync($"Restart --slot-to-restart {await AnySlotAsync()}");
@@ -80,7 +80,7 @@ internal sealed partial class GraphCase
     private async Task InjectOutageAsync()
     {
         var (outage, slot) = (Pick(Outage.All), new AffectedSlot(lab, await AnySlotAsync()));
-        Moves[^1] += $" {outage.Name} of {slot.Name}";
+        ActionLog[^1] += $" {outage.Name} of {slot.Name}";
         slot.Apply(outage.Begin);
         await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
         slot.Apply(outage.End);

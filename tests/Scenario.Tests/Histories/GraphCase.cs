@@ -21,24 +21,24 @@ namespace Quorum.Scenarios.Histories;
 /// </summary>
 internal sealed partial class GraphCase(Lab lab, SeededRandom random)
 {
-    private const string Branch = "hotfix", OwnFile = "images/elasticsearch/config/jvm.options.d/graph.options";
+    private const string Branch = "hotfix", JvmOptionsFile = "images/elasticsearch/config/jvm.options.d/graph.options";
 
     private readonly SimulatedTeam _team = new(lab);
     private readonly List<string> _commits = [];
     private Hotfix? _hotfix;
-    private List<string> _ofTheHotfix = [];
-    private int _number;
-    private int _days = 7;
+    private List<string> _hotfixChanges = [];
+    private int _nameCounter;
+    private int _retentionDays = 7;
     private int _volumeSize = 100;
     private bool _hasBob = true, _mayHaveRejected;
 
     /// <summary>The image digests that were rolled back. Set only while main still contains their configuration.</summary>
-    private List<string>? _rejected;
+    private List<string>? _rejectedDigests;
 
-    public List<string> Moves { get; } = [];
+    public List<string> ActionLog { get; } = [];
 
     /// <param name="plantedBug">Runs before each action.</param>
-    public async Task RunAsync(int moves, Action? plantedBug = null)
+    public async Task RunAsync(int actionCount, Action? plantedBug = null)
     {
         _commits.Add(_team.Head);
         Func<Task>[] commonActions =
@@ -47,13 +47,13 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
             RollBackAsync,
             ProvisionAsync, ChangeASecretAsync, RestartAsync, RenewAsync, InjectOutageAsync,
         ];
-        for (var move = 0; move < moves; move++)
+        for (var step = 0; step < actionCount; step++)
         {
             plantedBug?.Invoke();
-            lab.Begin(TimeSpan.FromHours(2));
-            Func<Task> ofTheHotfix = _hotfix is null ? FixAsync : MergeAsync;
-            var next = Pick<Func<Task>>([.. commonActions, ofTheHotfix, ofTheHotfix, ofTheHotfix]);
-            Moves.Add(next.Method.Name[..^"Async".Length]);
+            lab.BeginScenario(TimeSpan.FromHours(2));
+            Func<Task> hotfixAction = _hotfix is null ? DeployHotfixAsync : MergeAsync;
+            var next = Pick<Func<Task>>([.. commonActions, hotfixAction, hotfixAction, hotfixAction]);
+            ActionLog.Add(next.Method.Name[..^"Async".Length]);
             await next();
             await StopANodeAsync();
         }
@@ -62,11 +62,11 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
     private async Task PushAsync()
     {
         // A hotfix changes the users and the retention. Editing them on main too would cause a merge conflict.
-        Action[] edits = [Nothing, Comment, SwapThePipeline, Reconfigure];
-        if (_hotfix is null) edits = [.. edits, ShortenOrDisableBob];
+        Action[] edits = [EditNothing, AddComment, SwapThePipeline, Reconfigure];
+        if (_hotfix is null) edits = [.. edits, ShortenRetentionOrDisableBob];
 
         var edit = Pick(edits);
-        Moves[^1] += $" {edit.Method.Name}";
+        ActionLog[^1] += $" {edit.Method.Name}";
         _commits.Add(await _team.PushAsync(edit));
         await DeployMainAsync();
     }
@@ -80,19 +80,21 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         var edit = await AnyEditAsync("--allow rolled-back");
         _commits.Add(await _team.PushAsync(() => edit.Apply(lab)));
         var run = await _team.RunInJobAsync("Deploy");
-        Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
+        Require(_rejectedDigests?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
         if (run.Succeeded) return;
 
-        Require(_rejected is not null && run.Output.Contains("  rolled back: "), $"a team that only merges was stopped: {run.Output}");
+        Require(
+            _rejectedDigests is not null && run.Output.Contains("  rolled back: "),
+            $"a team that only merges was stopped: {run.Output}");
         await lab.MustAsync(PrintedAdvice.First(run.Output, "revert or correct")!.Commands[0]);
-        (_rejected, _mayHaveRejected) = (null, false);
+        (_rejectedDigests, _mayHaveRejected) = (null, false);
     }
 
     private async Task DeployMainAsync()
     {
         var run = await RunCheckedAsync(() => _team.RunInJobAsync("Deploy"), isNewest: true);
         Require(run.Succeeded || _hotfix is not null, $"main has all that was deployed, and its job was stopped: {run.Output}");
-        if (run.Succeeded) _mayHaveRejected = _rejected is not null;
+        if (run.Succeeded) _mayHaveRejected = _rejectedDigests is not null;
     }
 
     private async Task RunAgainAsync() => await RunCheckedAsync(() => _team.RunInJobAsync("Deploy", Pick(_commits)), isNewest: false);
@@ -109,16 +111,27 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         Require(run.Succeeded || _hotfix is not null, $"a desk with the newest commit was stopped: {run.Output}");
     }
 
-    private async Task FixAsync()
+    private async Task DeployHotfixAsync()
     {
         await DeployMainAsync();
         var hotfix =
-            new Hotfix(Pick([Workstation.Ann, Workstation.Ben]), Pick([true, true, false]), await AnyEditAsync(), User: null, _days, false);
+            new Hotfix(
+                Pick([Workstation.Ann, Workstation.Ben]),
+                Pick([true, true, false]),
+                await AnyEditAsync(),
+                User: null,
+                _retentionDays,
+                false);
         if (Pick([true, false]))
-            hotfix = hotfix with { User = $"oncall{++_number}", Days = _days + 100, DisablesBob = Pick([true, false]) };
+            hotfix = hotfix with
+            {
+                User = $"oncall{++_nameCounter}",
+                RetentionDays = _retentionDays + 100,
+                DisablesBob = Pick([true, false])
+            };
 
         var before = await FingerprintAsync();
-        Moves[^1] += $" {hotfix}";
+        ActionLog[^1] += $" {hotfix}";
         _team.SwitchTo("main");
         if (hotfix.IsCommitted) lab.Git("switch", "--create", Branch);
         Apply(hotfix);
@@ -127,14 +140,14 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         var run = await _team.RunOnAsync(hotfix.Workstation, "Deploy");
         Require(run.Succeeded, $"the hotfix was stopped: {run.Output}");
         _hotfix = hotfix;
-        _ofTheHotfix = [.. (await FingerprintAsync()).Except(before)];
+        _hotfixChanges = [.. (await FingerprintAsync()).Except(before)];
     }
 
     private async Task MergeAsync()
     {
         var hotfix = _hotfix!;
         var mergeMethod = hotfix.IsCommitted ? Pick(["merge", "squash", "rebase"]) : "commit";
-        Moves[^1] += $" by {mergeMethod}";
+        ActionLog[^1] += $" by {mergeMethod}";
         await lab.Clock.Delay(TimeSpan.FromSeconds(2), lab.Cancellation);
         _team.SwitchTo("main");
         switch (mergeMethod)
@@ -149,7 +162,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         if (hotfix.IsCommitted) _team.Delete(Branch);
         if (Pick([true, false])) await RunReadOnlyAsync();
 
-        (_hotfix, _days, _hasBob) = (null, hotfix.Days, _hasBob && !hotfix.DisablesBob);
+        (_hotfix, _retentionDays, _hasBob) = (null, hotfix.RetentionDays, _hasBob && !hotfix.DisablesBob);
         await DeployMainAsync();
     }
 
@@ -166,7 +179,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         await Pick<Func<Task>>([StopANodeAsync, RestartAsync, RenewAsync, InjectOutageAsync])();
         var run = await _team.RunOnAsync(Pick([Workstation.Ann, Workstation.Ben]), "Rollback");
         Require(run.Succeeded, run.Output);
-        (_rejected, _mayHaveRejected) = (bad, true);
+        (_rejectedDigests, _mayHaveRejected) = (bad, true);
 
         foreach (var command in PrintedAdvice.First(run.Output)?.Commands ?? []) await lab.MustAsync(command);
         Require(good.SequenceEqual(await DigestsAsync()), "the rollback has not brought the former image back");
@@ -186,13 +199,15 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
 
     private async Task RunReadOnlyAsync()
     {
-        var (held, digests) = (await ClusterInventory.ReadAsync(lab), await DigestsAsync());
+        var (inventory, digests) = (await ClusterInventory.ReadAsync(lab), await DigestsAsync());
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
         var smoke = await _team.RunInJobAsync("Smoke --write-probe false");
-        Require(_rejected is null || smoke.Output.Contains("were rolled back"), "the nightly does not show the rollback");
+        Require(_rejectedDigests is null || smoke.Output.Contains("were rolled back"), "the nightly does not show the rollback");
 
-        foreach (Match named in SwitchingPattern.Matches(smoke.Output))
-            Require(new Checkout(lab.Root).IsReachable(named.Groups[1].Value), $"the advice names a commit that is gone: {named}");
+        foreach (Match switchAdvice in GitSwitchPattern.Matches(smoke.Output))
+            Require(
+                new Checkout(lab.Root).IsReachable(switchAdvice.Groups[1].Value),
+                $"the advice names a commit that is gone: {switchAdvice}");
 
         var advice = PrintedAdvice.First(smoke.Output)!;
         advice.ApplyEdits(lab);
@@ -201,7 +216,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
 
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":null}}""");
         Require(digests.SequenceEqual(await DigestsAsync()), "the advice has changed the nodes");
-        RequireNoLoss(held, await ClusterInventory.ReadAsync(lab), isNewest: false);
+        RequireNoLoss(inventory, await ClusterInventory.ReadAsync(lab), isNewest: false);
     }
 
     private async Task<LabRun> RunCheckedAsync(Func<Task<LabRun>> deploy, bool isNewest)
@@ -209,8 +224,8 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         var before = await ClusterInventory.ReadAsync(lab);
         var run = await deploy();
         RequireNoLoss(before, await ClusterInventory.ReadAsync(lab), isNewest);
-        Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
-        var undone = _hotfix is null ? [] : _ofTheHotfix.Except(await FingerprintAsync()).ToList();
+        Require(_rejectedDigests?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
+        var undone = _hotfix is null ? [] : _hotfixChanges.Except(await FingerprintAsync()).ToList();
         Require(undone is [], $"it took away the hotfix's {string.Join(", ", undone)}");
         return run;
     }
@@ -219,21 +234,21 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
     private void RequireNoLoss(ClusterInventory before, ClusterInventory after, bool isNewest)
     {
         var lost = before.LostIn(after);
-        if (isNewest) lost.RemoveAll(item => item.Contains("pipeline") || (_hotfix is null && IsMainsOwn(item)));
+        if (isNewest) lost.RemoveAll(item => item.Contains("pipeline") || (_hotfix is null && IsRemovedByMain(item)));
         Require(lost is [], $"it took away {string.Join(", ", lost)}");
 
-        static bool IsMainsOwn(string item) => item.Contains("min_age") || (item.Contains("bob") && !item.StartsWith("the end of"));
+        static bool IsRemovedByMain(string item) => item.Contains("min_age") || (item.Contains("bob") && !item.StartsWith("the end of"));
     }
 
     private void Apply(Hotfix hotfix)
     {
         hotfix.Edit.Apply(lab);
         if (hotfix.User is not null) _team.AddUser(hotfix.User);
-        _team.SetRetention(hotfix.Days);
+        _team.SetRetention(hotfix.RetentionDays);
         if (hotfix.DisablesBob) _team.RemoveUser("bob");
     }
 
-    private static void Nothing()
+    private static void EditNothing()
     {
     }
 
@@ -246,24 +261,24 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         }
 
 
-        lab.Copy.Write($"cluster/ingest/step{++_number}.json", """{"processors":[]}""");
+        lab.Copy.Write($"cluster/ingest/step{++_nameCounter}.json", """{"processors":[]}""");
     }
 
     private void Reconfigure()
     {
-        lab.Copy.Write(OwnFile, $"-Dgraph.step={++_number}\n");
-        _rejected = null;
+        lab.Copy.Write(JvmOptionsFile, $"-Dgraph.step={++_nameCounter}\n");
+        _rejectedDigests = null;
     }
 
-    private void Comment()
+    private void AddComment()
     {
-        if (File.Exists(lab.PathOf(OwnFile))) File.AppendAllText(lab.PathOf(OwnFile), "# Ask the search team first.\n");
+        if (File.Exists(lab.PathOf(JvmOptionsFile))) File.AppendAllText(lab.PathOf(JvmOptionsFile), "# Ask the search team first.\n");
     }
 
-    private void ShortenOrDisableBob()
+    private void ShortenRetentionOrDisableBob()
     {
         if (_hasBob) _team.RemoveUser("bob");
-        else _team.SetRetention(_days = Math.Max(1, _days - 1));
+        else _team.SetRetention(_retentionDays = Math.Max(1, _retentionDays - 1));
 
         _hasBob = false;
     }
@@ -275,7 +290,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
     private static Workstation Other(Workstation workstation) => workstation == Workstation.Ann ? Workstation.Ben : Workstation.Ann;
 
     [GeneratedRegex(@"git switch --detach (\w+)")]
-    private static partial Regex SwitchingPattern { get; }
+    private static partial Regex GitSwitchPattern { get; }
 
-    private sealed record Hotfix(Workstation Workstation, bool IsCommitted, Edit Edit, string? User, int Days, bool DisablesBob);
+    private sealed record Hotfix(Workstation Workstation, bool IsCommitted, Edit Edit, string? User, int RetentionDays, bool DisablesBob);
 }

@@ -24,23 +24,24 @@ public sealed class GraphPropertyTests
     [Trait("Weight", "10")]
     public async Task Property_WithoutTheRecord_Fails()
     {
-        await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
+        await using var lab = await Lab.OpenAsync(SimulatedTeam.StartShape);
         var testCase = new GraphCase(lab, new SeededRandom(1));
 
-        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(ActionCount * 3, () => Forget(lab)));
+        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(
+            () => testCase.RunAsync(ActionCount * 3, () => ClearDeploymentRecord(lab)));
 
         Assert.Matches("it took away|runs again|does not show the rollback|has changed the nodes", violation.Message);
 
-        static void Forget(Lab lab) => new SimulatedTeam(lab).RewriteRecord(_ => "{}");
+        static void ClearDeploymentRecord(Lab lab) => new SimulatedTeam(lab).RewriteRecord(_ => "{}");
     }
 
     private static async Task RunAsync(int caseNumber, int actionCount)
     {
-        await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
+        await using var lab = await Lab.OpenAsync(SimulatedTeam.StartShape);
         var testCase = new GraphCase(lab, new SeededRandom(SampleSeed.Value).Fork($"graph {caseNumber}"));
         var failure = await Record.ExceptionAsync(() => testCase.RunAsync(actionCount));
 
-        TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', testCase.Moves));
-        Assert.True(failure is null, $"After {string.Join("; ", testCase.Moves)}:\n{failure}\n{lab.Printed}");
+        TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', testCase.ActionLog));
+        Assert.True(failure is null, $"After {string.Join("; ", testCase.ActionLog)}:\n{failure}\n{lab.Transcript}");
     }
 }

@@ -1,6 +1,6 @@
 namespace Quorum.Scenarios.Histories;
 
-/// <summary>Two commits on top of <see cref="Edits.Start"/>. The first is deployed, and the second is proposed.</summary>
+/// <summary>Two commits on top of <see cref="Edits.StartShape"/>. The first is deployed, and the second is proposed.</summary>
 /// <param name="First">The edit that the first commit has, if any.</param>
 /// <param name="Second">The edit that the second commit has instead of the first edit, if any.</param>
 internal sealed record History(string Name, Edit? First, Edit? Second)

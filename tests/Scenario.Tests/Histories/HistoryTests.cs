@@ -10,7 +10,7 @@ namespace Quorum.Scenarios.Histories;
 /// <summary>Tests the recorded deployment history and the History target.</summary>
 public sealed class HistoryTests : LabScenario
 {
-    internal override Shape Shape => SimulatedTeam.Start;
+    internal override Shape Shape => SimulatedTeam.StartShape;
 
     private SimulatedTeam Team => new(Lab);
 
@@ -27,7 +27,7 @@ public sealed class HistoryTests : LabScenario
 
         Assert.Contains(change, (await Lab.MustAsync("Plan --since .nuke/temp/earlier.json")).Output);
         Assert.Contains(change, (await Lab.RunAsAsync("nightly", "Plan")).Output);
-        Assert.True((await Lab.RunAsAsync("deploy", "Deploy")).Succeeded, Lab.Printed);
+        Assert.True((await Lab.RunAsAsync("deploy", "Deploy")).Succeeded, Lab.Transcript);
         Assert.Contains(Lab.LastReport().Stages.SelectMany(stage => stage.Facts), fact => fact.Value.Contains(change));
         Lab.BreakConfiguration();
         await Lab.RunAsync("Deploy");
@@ -98,7 +98,7 @@ public sealed class HistoryTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
         var (deployed, history) = stored.Record;
-        Assert.InRange(stored.Fields.History!.Chunks, 2, 10);
+        Assert.InRange(stored.Legacy.History!.Chunks, 2, 10);
 
         // Deployment 3 stays, because it is the last one that deployed the stack and cluster/.
         Assert.Equal([3, .. Enumerable.Range(6, 20)], history.Deployments.Select(entry => entry.Number));

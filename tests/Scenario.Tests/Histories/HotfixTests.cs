@@ -5,7 +5,7 @@ public sealed class HotfixTests : LabScenario
 {
     private const string QueueSetting = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
 
-    internal override Shape Shape => SimulatedTeam.Start;
+    internal override Shape Shape => SimulatedTeam.StartShape;
 
     private SimulatedTeam Team => new(Lab);
 
@@ -35,7 +35,7 @@ public sealed class HotfixTests : LabScenario
         }
 
         Assert.Equal(tasks, await Lab.TasksAsync());
-        Assert.True((await Team.RunInJobAsync($"Deploy --confirm {Lab.ClusterName}")).Succeeded, Lab.Printed);
+        Assert.True((await Team.RunInJobAsync($"Deploy --confirm {Lab.ClusterName}")).Succeeded, Lab.Transcript);
         Assert.DoesNotContain("held-back", Lab.LastStepOutputs());
     }
 
@@ -60,7 +60,7 @@ public sealed class HotfixTests : LabScenario
         Team.Delete("hotfix");
         await Team.PushAsync(() => Lab.RemoveNodeSetting(QueueSetting));
 
-        Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded, Lab.Printed);
+        Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded, Lab.Transcript);
     }
 
     [Fact]

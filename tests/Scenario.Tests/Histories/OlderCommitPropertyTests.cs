@@ -59,7 +59,7 @@ public sealed class OlderCommitPropertyTests
     [InlineData("snapshotInterval", "snapshots a day")]
     public async Task Property_WithoutTheGuard_NamesWhatWasRemoved(string history, string lost)
     {
-        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
 
         var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(
             () => CheckAsync(lab, History.FindByName(history), Origin.Job, DropTheRecord));
@@ -76,7 +76,7 @@ public sealed class OlderCommitPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_OfAnOlderCommitAfterAStillOlderOne_RequiresConsent()
     {
-        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
         var oldest = CheckoutProperties.Commit(lab, null);
         var without = await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.PathOf("cluster/ingest/tidy.json"))));
         await CommitLaterAsync(lab, null);
@@ -94,7 +94,7 @@ public sealed class OlderCommitPropertyTests
     [Fact]
     public async Task Deploy_OfARemovalFromAShallowClone_AdvisesToGetTheHistory()
     {
-        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
         await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.PathOf("cluster/ingest/tidy.json"))));
         lab.Git("tag", "--delete", "start");
         lab.MakeShallow();

@@ -13,7 +13,7 @@ public sealed class OnCallTests : LabScenario
 {
     private const string Confirm = $"--confirm {Lab.ClusterName}";
 
-    internal override Shape Shape => SimulatedTeam.Start;
+    internal override Shape Shape => SimulatedTeam.StartShape;
 
     private SimulatedTeam Team => new(Lab);
 
@@ -254,7 +254,7 @@ public sealed class OnCallTests : LabScenario
         var alarm = Lab.World.Get<ResourceStore>().Graph.Resources.First(resource => resource.Name.StartsWith("alarm-es-a1"));
         var saved = AppliedGraph.Read(Lab.Settings)!;
         var graph = JsonNode.Parse(saved.Json)!;
-        graph["outputs"]!.AsObject().Remove(QuorumRelease.Output);
+        graph["outputs"]!.AsObject().Remove(QuorumRelease.OutputName);
         graph["resources"]!.AsArray().RemoveAll(resource => $"{resource!["name"]}" == alarm.Name);
         AppliedGraph.Save(Lab.Settings, new(graph.ToJsonString(), null));
         var parameters = Lab.World.Get<ParameterStore>();
@@ -291,9 +291,9 @@ public sealed class OnCallTests : LabScenario
         await Lab.MustAsync("Deploy");
         var state = await Lab.SaveAsync();
         await Lab.RestoreAsync(state);
-        var whole = new Runner();
-        await whole.RunAsync(() => Lab.MustAsync("Rollback"));
-        var recordWriteIndex = whole.Writes.FindIndex(write => write.Name.EndsWith(RecordName.Deployed, StringComparison.Ordinal));
+        var baselineRunner = new Runner();
+        await baselineRunner.RunAsync(() => Lab.MustAsync("Rollback"));
+        var recordWriteIndex = baselineRunner.Writes.FindIndex(write => write.Name.EndsWith(RecordName.Deployed, StringComparison.Ordinal));
 
         await Lab.RestoreAsync(state);
         await new Runner(diesAtWrite: recordWriteIndex, lastWriteArrives: true).RunAsync(() => Lab.RunAsync("Rollback"));

@@ -59,7 +59,8 @@ internal sealed partial class PlanCase(Lab lab, History history)
         if (deployment.Refusal is { } refusal)
         {
             if (plan.Succeeded && !refusal.Contains(MissingParameter)) yield return "passes, but Deploy is refused";
-            if (!plan.Succeeded && !HasTheReason(plan.Output, refusal)) yield return $"does not say: {PrintedRefusal.ReasonIn(refusal)}";
+            if (!plan.Succeeded && !ReportsSameReason(plan.Output, refusal))
+                yield return $"does not say: {PrintedRefusal.ReasonIn(refusal)}";
             yield break;
         }
         if (!plan.Succeeded)
@@ -75,8 +76,9 @@ internal sealed partial class PlanCase(Lab lab, History history)
         if (!plannedRestarts.ToHashSet().SetEquals(deployment.Restarted))
             yield return $"restarts [{Words.List(plannedRestarts)}], but Deploy restarts [{Words.List(deployment.Restarted)}]";
 
-        var step = string.Join(" → ", deployment.Versions);
-        if (deployment.Versions.Distinct().Count() > 1 && !plan.Output.Contains(step)) yield return $"does not say {step}";
+        var versionChange = string.Join(" → ", deployment.Versions);
+        if (deployment.Versions.Distinct().Count() > 1 && !plan.Output.Contains(versionChange))
+            yield return $"does not say {versionChange}";
 
         if (plan.Output.Contains(AdminPhrase) != deployment.NeededAdministrator)
             yield return $"is wrong about an administrator: Deploy needed {(deployment.NeededAdministrator ? "one" : "none")}";
@@ -86,7 +88,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
     /// Returns whether the plan reports the deployment's reason. Plan --since has no credentials to check, so it reports a changed account
     /// or region as a stack that belongs to another cluster.
     /// </summary>
-    private static bool HasTheReason(string plan, string refusal) => PrintedRefusal.HaveSameReason(plan, refusal)
+    private static bool ReportsSameReason(string plan, string refusal) => PrintedRefusal.HaveSameReason(plan, refusal)
         || (Regex.IsMatch(refusal, "Deploy(Account|Region) is") && plan.Contains("correct ClusterName, DeployAccount and DeployRegion"));
 
     private async Task SavePlanAsync()

@@ -23,7 +23,7 @@ public sealed class PlanPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfAnOptionWithAHiddenEffect_IsTheDeployment(string option)
     {
-        await using var lab = await Lab.OpenAsync(Edits.Start);
+        await using var lab = await Lab.OpenAsync(Edits.StartShape);
 
         Assert.Equal([], await new PlanCase(lab, History.FindByName(option)).CheckAsync());
     }
@@ -35,7 +35,7 @@ public sealed class PlanPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Plan_OfARefusedChange_ReportsTheReasonOfDeploy(string change)
     {
-        await using var lab = await Lab.OpenAsync(Edits.Start);
+        await using var lab = await Lab.OpenAsync(Edits.StartShape);
 
         Assert.Equal([], await new PlanCase(lab, History.FindByName(change)).CheckAsync());
     }
@@ -47,7 +47,7 @@ public sealed class PlanPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Plan_OfASettingThatChangesNoResource_IsTheDeployment(string setting)
     {
-        await using var lab = await Lab.OpenAsync(Edits.Start);
+        await using var lab = await Lab.OpenAsync(Edits.StartShape);
 
         Assert.Equal([], await new PlanCase(lab, History.FindByName(setting)).CheckAsync());
     }
@@ -75,7 +75,7 @@ public sealed class PlanPropertyTests
         static async Task<string> MismatchesAsync(
             string history, Action<JsonObject>? fileBug = null, Func<LabRun, LabRun>? outputBug = null)
         {
-            await using var lab = await Lab.OpenAsync(Edits.Start);
+            await using var lab = await Lab.OpenAsync(Edits.StartShape);
             var testCase = new PlanCase(lab, History.FindByName(history)) { BugInTheFile = fileBug, BugInThePlan = outputBug };
             return string.Join('\n', (await testCase.CheckAsync())!);
         }
@@ -87,12 +87,12 @@ public sealed class PlanPropertyTests
         var (executed, failures) = (0, new List<string>());
         foreach (var history in History.All.OrderBy(_ => random.NextUInt64()).TakeWhile(_ => executed < maxHistories))
         {
-            await using var lab = await Lab.OpenAsync(Edits.Start);
+            await using var lab = await Lab.OpenAsync(Edits.StartShape);
             var mismatches = await new PlanCase(lab, history).CheckAsync();
             if (mismatches is null) continue;
 
             executed++;
-            var details = failures.Count < MaxFailuresShown ? $"\n{lab.Printed}" : "";
+            var details = failures.Count < MaxFailuresShown ? $"\n{lab.Transcript}" : "";
             if (mismatches.Count > 0) failures.Add($"{history.Name}: {string.Join("; ", mismatches)}{details}");
         }
 

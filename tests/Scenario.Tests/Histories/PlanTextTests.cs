@@ -50,7 +50,7 @@ public sealed class PlanTextTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Plan_OfAnOlderCommit_ReportsThatItRevertsCommits()
     {
-        await using var lab = await Lab.OpenAsync(Edits.Start);
+        await using var lab = await Lab.OpenAsync(Edits.StartShape);
         var older = lab.Commit("Start");
         Edits.FindByName("volumeIops").Apply(lab);
         var newer = lab.Commit("Change");

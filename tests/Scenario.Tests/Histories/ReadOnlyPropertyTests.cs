@@ -11,9 +11,9 @@ namespace Quorum.Scenarios.Histories;
 /// </summary>
 public sealed partial class ReadOnlyPropertyTests
 {
-    private const string Property = "read-only commands", Nightly = "Smoke --write-probe false";
+    private const string Property = "read-only commands", NightlySmoke = "Smoke --write-probe false";
 
-    private static readonly string[] ReadOnlyCommands = ["Smoke", Nightly, "Status", "RestoreDrill"];
+    private static readonly string[] ReadOnlyCommands = ["Smoke", NightlySmoke, "Status", "RestoreDrill"];
 
     /// <summary>
     /// Excludes <c>WriteProbe</c>, which changes how the smoke test runs rather than what it expects. The tested commands cover both of its
@@ -46,7 +46,7 @@ public sealed partial class ReadOnlyPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task ReadOnlyCommands_FromAProfileThatAPlanWarnsOf_ExpectWhatWasDeployed(string history)
     {
-        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
 
         Assert.True(await RunAsync(lab, History.FindByName(history), Fault.None));
     }
@@ -55,12 +55,12 @@ public sealed partial class ReadOnlyPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Advice_WhileMainHasANewerVersion_RepairsAndDoesNotUpgrade()
     {
-        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
         CheckoutProperties.Commit(lab, Edits.FindByName("ElasticsearchVersion"));
         await InjectFaultAsync(lab, Fault.LeftoverSetting);
         await InjectFaultAsync(lab, Fault.ChangedByHand);
 
-        var smoke = await lab.RunInJobAsync(Nightly);
+        var smoke = await lab.RunInJobAsync(NightlySmoke);
         var advice = PrintedAdvice.First(smoke.Output)!;
         advice.ApplyEdits(lab);
         foreach (var command in advice.Commands) await lab.RunAsync(command);
@@ -75,7 +75,7 @@ public sealed partial class ReadOnlyPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Smoke_DuringARoll_WaitsAndJudgesWhatItLeaves()
     {
-        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
         var commit = CheckoutProperties.Commit(lab, Edits.FindByName("ElasticsearchVersion"));
         Task<LabRun>? readOnlyRun = null;
         await lab.RunAsync(["Deploy"], new() { OnOutput = InspectOnceASlotStops });
@@ -86,7 +86,7 @@ public sealed partial class ReadOnlyPropertyTests
 
         void InspectOnceASlotStops(string text)
         {
-            if (text.Contains("waiting for es-a1 to be STOPPED", StringComparison.Ordinal)) readOnlyRun ??= lab.MustAsync(Nightly);
+            if (text.Contains("waiting for es-a1 to be STOPPED", StringComparison.Ordinal)) readOnlyRun ??= lab.MustAsync(NightlySmoke);
         }
     }
 
@@ -94,10 +94,10 @@ public sealed partial class ReadOnlyPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Smoke_WhileTheLockStaysTaken_JudgesNothing()
     {
-        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
         await InjectFaultAsync(lab, Fault.LeftoverSetting);
 
-        var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(Nightly), lab.Cancellation));
+        var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(NightlySmoke), lab.Cancellation));
 
         Assert.False(smoke.Succeeded);
         Assert.Contains("The smoke test has no result, because", smoke.Output, StringComparison.Ordinal);
@@ -117,18 +117,22 @@ public sealed partial class ReadOnlyPropertyTests
         var state = await lab.SaveAsync();
         var fromDeployed = await RunReadOnlyAsync(lab, state, deployed);
         var fromMain = await RunReadOnlyAsync(lab, state, "main");
-        foreach (var (expected, seen) in fromDeployed.Zip(fromMain))
+        foreach (var (expected, actual) in fromDeployed.Zip(fromMain))
         {
-            var command = seen.Command;
-            var differences = Verdict(seen).Except(Verdict(expected)).Concat(Verdict(expected).Except(Verdict(seen))).ToList();
-            Require(seen.Succeeded == expected.Succeeded, $"{command} has another verdict from main");
+            var command = actual.Command;
+            var differences = StableLines(actual).Except(StableLines(expected))
+                .Concat(StableLines(expected).Except(StableLines(actual)))
+                .ToList();
+            Require(actual.Succeeded == expected.Succeeded, $"{command} has another verdict from main");
             Require(differences is [], $"{command} says something else from main: {string.Join(" | ", differences.Take(2))}");
-            Require(seen.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal), $"{command} does not say how far main is");
-            Require(DeployAdvicePattern.Matches(seen.Output).All(SwitchesFirst), $"{command} advises to deploy main");
+            Require(
+                actual.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal),
+                $"{command} does not say how far main is");
+            Require(DeployAdvicePattern.Matches(actual.Output).All(SwitchesToDeployed), $"{command} advises to deploy main");
         }
         return true;
 
-        bool SwitchesFirst(Match advice) => advice.Groups["commit"].Value == Checkout.ShortId(deployed);
+        bool SwitchesToDeployed(Match advice) => advice.Groups["commit"].Value == Checkout.ShortId(deployed);
     }
 
     /// <summary>
@@ -160,9 +164,9 @@ public sealed partial class ReadOnlyPropertyTests
     };
 
     /// <summary>Returns the output of a read-only command, without commit ids and values that change over time.</summary>
-    private static IEnumerable<string> Verdict(LabRun run) =>
+    private static IEnumerable<string> StableLines(LabRun run) =>
         from line in run.Output.Split('\n')
-        where !line.Contains("deployed: ", StringComparison.Ordinal) && !Progress.IsMatch(line)
+        where !line.Contains("deployed: ", StringComparison.Ordinal) && !ProgressPattern.IsMatch(line)
         select VolatileTextPattern.Replace(line, "");
 
     [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
@@ -170,7 +174,7 @@ public sealed partial class ReadOnlyPropertyTests
 
     /// <summary>Matches progress lines, which may or may not be printed depending on the polling intervals.</summary>
     [GeneratedRegex(@"checking again|^[\d:]+ waiting for .* of at most ")]
-    private static partial Regex Progress { get; }
+    private static partial Regex ProgressPattern { get; }
 
     /// <summary>Matches times, ids and column padding, but not version numbers.</summary>
     [GeneratedRegex(@"git switch --detach \w+ && |\d\d:\d\d(:\d\d)?|[\d.]+ ?(ms|s|m|h|%)(?!\w)|[0-9a-f]{8,}|[\s─-]")]

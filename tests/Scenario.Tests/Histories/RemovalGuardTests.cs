@@ -100,9 +100,9 @@ public sealed class RemovalGuardTests : LabScenario
 
         // The main branch represents the team's decision, so neither its workflow nor the preview of a pull request gets the warning.
         Lab.Commit("Go another way");
-        const string diverged = "whose history does not include the deployed commit";
-        Assert.Contains(diverged, await RevertWarningAsync(isPreview: true), StringComparison.Ordinal);
-        Assert.Contains(diverged, await RevertWarningAsync(job: ("GITHUB_BASE_REF", "main")), StringComparison.Ordinal);
+        const string divergedWarning = "whose history does not include the deployed commit";
+        Assert.Contains(divergedWarning, await RevertWarningAsync(isPreview: true), StringComparison.Ordinal);
+        Assert.Contains(divergedWarning, await RevertWarningAsync(job: ("GITHUB_BASE_REF", "main")), StringComparison.Ordinal);
         Assert.Null(await RevertWarningAsync(isPreview: true, job: ("GITHUB_BASE_REF", "main")));
         Assert.Null(await RevertWarningAsync(job: ("GITHUB_REF", "refs/heads/main")));
 
@@ -135,7 +135,7 @@ public sealed class RemovalGuardTests : LabScenario
     {
         var variables = new Dictionary<string, string>();
         if (job is var (name, value)) variables = new() { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [name] = value };
-        Invocation.Current = new(Lab.Profile, [], []) { Variable = variables.GetValueOrDefault };
+        Invocation.Current = new(Lab.Profile, [], []) { GetVariable = variables.GetValueOrDefault };
 
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         return await new RemovalGuard(context, null) { IsPreview = isPreview }.DescribeRevertAsync(Lab.Cancellation);
@@ -151,7 +151,9 @@ public sealed class RemovalGuardTests : LabScenario
     private Task<string[]> StackRemovalsAsync() => RefusedRemovalsAsync(context => GuardTheStackAsync(context, confirm: null));
 
     private Task GuardTheStackAsync(StageContext context, string? confirm) =>
-        AllGuards.RequireAsync(new(context, new(), Lab.Quiet, Lab.Cancellation) { Removals = new(context, confirm) }, GuardPoint.Provision);
+        AllGuards.RequireAsync(
+            new(context, new(), Lab.Quiet, Lab.Cancellation) { RemovalGuard = new(context, confirm) },
+            GuardPoint.Provision);
 
     private Task<string[]> DefinitionsLostAsync() => RefusedRemovalsAsync(async context =>
     {

@@ -11,7 +11,7 @@ public sealed class RollbackTests : LabScenario
     private const string RecoverySetting = "indices.recovery.max_bytes_per_sec", QueueSetting = "thread_pool.write.queue_size";
     private const string SecretSetting = "xpack.notification.slack.account.ops.secure_url";
 
-    internal override Shape Shape => SimulatedTeam.Start;
+    internal override Shape Shape => SimulatedTeam.StartShape;
 
     private SimulatedTeam Team => new(Lab);
 
@@ -173,7 +173,7 @@ public sealed class RollbackTests : LabScenario
         Assert.Contains(
             "has no version 9", (await Lab.RunAsync($"Keystore --keystore-setting {SecretSetting} --keystore-version 9")).Output);
         Assert.Contains($"{SecretSetting} version 1 → 2", (await Lab.MustAsync("History")).Output);
-        Assert.DoesNotMatch("the-(right|wrong)-value", Lab.Printed);
+        Assert.DoesNotMatch("the-(right|wrong)-value", Lab.Transcript);
 
         string? Value() => Lab.World.Get<ParameterStore>().Value($"{Lab.Settings.ParameterPath}/keystore/{SecretSetting}");
     }
@@ -300,7 +300,7 @@ public sealed class RollbackTests : LabScenario
 
     private Task<bool> HasTheSecretAsync() => Lab.OnClusterAsync(async (context, cluster) =>
     {
-        var revisions = await cluster.Site.CurrentAsync(Lab.Cancellation);
+        var revisions = await cluster.Site.CurrentRevisionsAsync(Lab.Cancellation);
         var revision = await context.EcsCluster.DefinitionAsync(revisions["es-c1"], Lab.Cancellation);
         return revision!.ContainerDefinitions[0].Secrets.Exists(secret => secret.Name.EndsWith(SecretSetting, StringComparison.Ordinal));
     });

@@ -16,8 +16,8 @@ internal sealed class SimulatedTeam(Lab lab)
 {
     public const string Users = "cluster/users.json", Policy = "cluster/ilm/shop.json";
 
-    /// <summary>The cluster of <see cref="CheckoutProperties.Start"/>, with the user bob and a retention of 7 days.</summary>
-    public static readonly Shape Start = CheckoutProperties.Start.Then("with a user and a retention", async lab =>
+    /// <summary>The cluster of <see cref="CheckoutProperties.StartShape"/>, with the user bob and a retention of 7 days.</summary>
+    public static readonly Shape StartShape = CheckoutProperties.StartShape.Then("with a user and a retention", async lab =>
     {
         var team = new SimulatedTeam(lab);
         team.AddUser("bob");

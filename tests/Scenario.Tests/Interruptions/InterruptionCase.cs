@@ -111,7 +111,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
 
     private async Task RequireValidFinalStateAsync(string? other, bool hasOtherFailed, bool hasMadeChanges)
     {
-        var printed = lab.Printed;
+        var printed = lab.Transcript;
         var finalState = await Facts.ReadAsync(lab, initialState);
         if (hasOtherFailed)
         {
@@ -120,7 +120,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         }
 
         // A Destroy that is abandoned halfway has terminated some instances and left the others untouched.
-        var notStarted = other is not null && other == situation.DroppedBy ? await FinalStateOfAsync([other], other) : null;
+        var notStarted = other is not null && other == situation.AbandonedBy ? await FinalStateOfAsync([other], other) : null;
         List<string>? differences = null;
         foreach (var commands in ValidSequences(other, hasMadeChanges))
         {
@@ -146,7 +146,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         string[] others = other is null ? [] : [other];
         yield return [Command, .. others];
         if (other is not null) yield return [other, Command];
-        if (!hasMadeChanges || others.Contains(situation.DroppedBy)) yield return others;
+        if (!hasMadeChanges || others.Contains(situation.AbandonedBy)) yield return others;
     }
 
     private async Task<Facts> FinalStateOfAsync(string[] commands, string? other)
@@ -176,7 +176,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     {
         var otherRun = other is null ? null : await lab.RunAsync(other);
         await FollowAdviceAsync();
-        Require(!lab.Printed.Contains("a change is under way", StringComparison.Ordinal), "Status waits for a lock that has expired");
+        Require(!lab.Transcript.Contains("a change is under way", StringComparison.Ordinal), "Status waits for a lock that has expired");
         if (otherRun is not { Succeeded: false }) return otherRun;
 
         // The unfinished work blocked the other command, so run that command again now.
@@ -186,7 +186,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private Task FollowAdviceAsync()
     {
         var scenario = new FailureScenario(situation.Name, Command, situation.SetUp);
-        return new SimulatedOperator(lab, scenario) { EndsAt = _adviceAfterSuccess }.FollowAdviceAsync();
+        return new SimulatedOperator(lab, scenario) { StopAtAdvice = _adviceAfterSuccess }.FollowAdviceAsync();
     }
 
     /// <summary>Runs the recovery, and kills it if it exceeds the time limit.</summary>
@@ -202,7 +202,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         }
         catch (Exception error) when (error is GuaranteeViolatedException or StageException)
         {
-            throw new GuaranteeViolatedException($"{error.Message}\n\n{lab.Printed}");
+            throw new GuaranteeViolatedException($"{error.Message}\n\n{lab.Transcript}");
         }
         finally
         {

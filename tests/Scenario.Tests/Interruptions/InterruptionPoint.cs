@@ -27,10 +27,10 @@ internal sealed record InterruptionPoint(int Number, int WriteIndex, Write Write
     /// </summary>
     public static List<InterruptionPoint> AllOf(List<Write> writes, string[] otherCommands)
     {
-        var positions = Enumerable.Range(0, writes.Count).Where(Counts);
+        var positions = Enumerable.Range(0, writes.Count).Where(IsSelected);
         return [.. positions.SelectMany((position, index) => PointsAround(index + 1, position))];
 
-        bool Counts(int position)
+        bool IsSelected(int position)
         {
             var write = writes[position];
             if (!write.IsRepeated) return true;

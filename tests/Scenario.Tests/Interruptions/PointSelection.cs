@@ -34,7 +34,7 @@ internal sealed class PointSelection(string text)
     }
 
     /// <summary>Excludes writes to the lock, because at those points the command has not started its work or has finished it.</summary>
-    private static bool IsNotLockWrite(InterruptionPoint point) => !point.Write.IsOfTheLock;
+    private static bool IsNotLockWrite(InterruptionPoint point) => !point.Write.IsLockOperation;
 
     private static List<InterruptionPoint> Sampled(List<InterruptionPoint> points, Situation situation, int count)
     {

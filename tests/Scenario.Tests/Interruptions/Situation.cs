@@ -29,5 +29,5 @@ internal sealed record Situation(string Name, string Command)
     /// <summary>
     /// A command that is documented to abandon the interrupted work. After it, the cluster may look as if that work had never started.
     /// </summary>
-    public string? DroppedBy { get; init; }
+    public string? AbandonedBy { get; init; }
 }

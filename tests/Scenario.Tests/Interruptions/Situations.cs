@@ -71,7 +71,7 @@ internal static class Situations
         new("shipper", "Shipper --shipper-name filebeat --shipper-indices logs-shop"),
         new("monitoring", "Monitoring --monitoring-name prometheus"),
         new("curl", $"Curl /books --curl-method DELETE --curl-as elastic {ConfirmOption}"),
-        new("destroy", $"Destroy {ConfirmOption}") { OtherCommands = ["Deploy", "Snapshot"], DroppedBy = "Deploy" },
+        new("destroy", $"Destroy {ConfirmOption}") { OtherCommands = ["Deploy", "Snapshot"], AbandonedBy = "Deploy" },
     ];
 
     public static Situation FindByName(string name) => Array.Find(All, each => each.Name == name) ?? throw new ArgumentException(

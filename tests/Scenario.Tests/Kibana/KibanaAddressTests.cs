@@ -15,7 +15,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         + "kibanaCertificate=arn:aws:acm:eu-central-1:000000000000:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 
     private const string TeamBalancerOptions = $"kibanaHost=kibana.example.com;kibanaTargetGroup={TeamsBalancer.GroupArn}";
-    private const string Trust = "gitHubRepository=octo-org@1234/octo-repo@5678", Service = "service:kibana";
+    private const string GitHubOption = "gitHubRepository=octo-org@1234/octo-repo@5678", Service = "service:kibana";
 
     private static readonly Dictionary<string, (string Options, string[] Groups)> Addresses = new()
     {
@@ -35,7 +35,8 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         where before != after
         select new TheoryDataRow<string, string, bool>(before, after, upgrades);
 
-    internal override Shape Shape => Shape.Deployed.With(("Kibana", "true"), ("InfraOptions", Trust), ("ElasticsearchVersion", "8.16.4"));
+    internal override Shape Shape =>
+        Shape.Deployed.With(("Kibana", "true"), ("InfraOptions", GitHubOption), ("ElasticsearchVersion", "8.16.4"));
 
     [Theory]
     [MemberData(nameof(AddressChanges))]
@@ -159,7 +160,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         return await answer.Content.ReadAsStringAsync();
     }
 
-    private void SetOptions(string options) => Lab.Copy.Configure(("InfraOptions", $"{Trust};{options}"));
+    private void SetOptions(string options) => Lab.Copy.Configure(("InfraOptions", $"{GitHubOption};{options}"));
 
     /// <summary>
     /// Changes Kibana's address. Adding or removing Quorum's load balancer changes the deploy role's permissions, which requires an

@@ -147,7 +147,7 @@ public sealed class KibanaTests : LabScenario
         var settings = settingsWithoutKibana with { Kibana = true };
         using var administrator = new StageContext(settings, Lab.Clock);
         var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
-        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = role } };
+        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = role } };
 
         var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(workflow));
         Assert.Contains("ProvisionInfra", refused.WayOut);
@@ -176,7 +176,7 @@ public sealed class KibanaTests : LabScenario
             Assert.StartsWith(Service, Assert.Single((await Lab.TasksAsync()).Except(before)));
         }
 
-        var running = Of(await TasksAsync())[^1].TaskDefinitionArn;
+        var running = KibanaOnly(await TasksAsync())[^1].TaskDefinitionArn;
         var revision = await new EcsClusterReader(aws.Ecs, "quorum-test").DefinitionAsync(running, default);
         Assert.Contains(revision!.ContainerDefinitions[0].Secrets, secret => secret.ValueFrom.EndsWith(teamKey));
 
@@ -197,7 +197,8 @@ public sealed class KibanaTests : LabScenario
         Assert.Contains(snapshot.FeatureStates, feature => feature is { FeatureName: "kibana", Indices: [".kibana_8.16.4_001"] });
         Assert.Contains(outcomes["RollService"].Facts, fact => fact.Value.Contains("with the feature state kibana"));
         var tasks = await TasksAsync();
-        var (slots, kibana) = (tasks.Where(task => task.Group.StartsWith("service:es-", StringComparison.Ordinal)).ToList(), Of(tasks));
+        var (slots, kibana) =
+            (tasks.Where(task => task.Group.StartsWith("service:es-", StringComparison.Ordinal)).ToList(), KibanaOnly(tasks));
         Assert.Equal(2, kibana.Count);
         DateTime?[] eventTimes =
         [
@@ -230,8 +231,8 @@ public sealed class KibanaTests : LabScenario
 
         Assert.Equal([HttpStatusCode.OK], answers.Distinct());
         var tasks = (await TasksAsync()).ExceptBy(before.Select(task => task.TaskArn), task => task.TaskArn).ToList();
-        var starts = tasks.Select(task => task.Group.Split(':', '-')).Where(words => words[0] == "service").Select(words => words[1]);
-        Assert.Equal("es es es kibana es es es es es es kibana", string.Join(' ', starts));
+        var startOrder = tasks.Select(task => task.Group.Split(':', '-')).Where(words => words[0] == "service").Select(words => words[1]);
+        Assert.Equal("es es es kibana es es es es es es kibana", string.Join(' ', startOrder));
     }
 
     private async Task CheckFailedDeploymentAsync()
@@ -300,7 +301,7 @@ public sealed class KibanaTests : LabScenario
         }
     });
 
-    private static List<EcsTask> Of(IEnumerable<EcsTask> tasks) => [.. tasks.Where(task => task.Group == Service)];
+    private static List<EcsTask> KibanaOnly(IEnumerable<EcsTask> tasks) => [.. tasks.Where(task => task.Group == Service)];
 
     private async Task<List<EcsTask>> TasksAsync()
     {

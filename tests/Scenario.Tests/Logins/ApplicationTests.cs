@@ -93,11 +93,11 @@ public sealed class ApplicationTests : LabScenario
         await RunAsync(_page.Take("./build.sh Reader --reader-name ann --reader-indices \"shop-*\""));
         string[] shop = [.. _page.Take("./build.sh Connect --connect-as shop"), "--cluster-access", access];
         string[] ann = [.. _page.Take("./build.sh Connect --connect-as ann"), "--cluster-access", access];
-        string[] book = ["-H", "Content-Type: application/json", "-d", """{"title":"Emma"}"""];
+        string[] postBookArgs = ["-H", "Content-Type: application/json", "-d", """{"title":"Emma"}"""];
 
-        Assert.Contains("created", await CurlAsync(shop, "shop-books/_doc?refresh", book));
+        Assert.Contains("created", await CurlAsync(shop, "shop-books/_doc?refresh", postBookArgs));
         Assert.Contains("Emma", await CurlAsync(ann, "_search"));
-        Assert.Contains("unauthorized for user [ann-a]", await CurlAsync(ann, "shop-books/_doc", book));
+        Assert.Contains("unauthorized for user [ann-a]", await CurlAsync(ann, "shop-books/_doc", postBookArgs));
     }
 
     [Fact]
@@ -181,7 +181,7 @@ public sealed class ApplicationTests : LabScenario
         var printed = new TaskCompletionSource<string[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = Lab.OnClusterAsync(
             (context, cluster) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
-                context, cluster, say: Say, cancellation: cancellation.Token),
+                context, cluster, onMessage: Say, cancellation: cancellation.Token),
             Lab.SettingsFor(command));
         await await Task.WhenAny(connect, printed.Task);
         var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. await printed.Task, .. curlArgs], null));

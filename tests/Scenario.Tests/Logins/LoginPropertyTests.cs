@@ -82,11 +82,11 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
     private async Task<bool> RotateAsync(Login login)
     {
-        if (!login.IsEnabled || login.HasFormer) return false;
+        if (!login.IsEnabled || login.HasPreviousPassword) return false;
 
         await _logins.RunAsync([.. login.Command, "--login-action", "rotate"]);
         login.Generation++;
-        login.HasFormer = true;
+        login.HasPreviousPassword = true;
         return true;
     }
 
@@ -95,9 +95,9 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         if (!login.IsEnabled) return false;
 
         var outcome = await _logins.RunAsync([.. login.Command, "--login-action", "retire"]);
-        Assert.Equal(login.HasFormer, outcome.Result == StageResult.Changed);
+        Assert.Equal(login.HasPreviousPassword, outcome.Result == StageResult.Changed);
         MarkRevoked(login, credential => credential.Generation < login.Generation);
-        login.HasFormer = false;
+        login.HasPreviousPassword = false;
         return true;
     }
 
@@ -146,7 +146,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
         await DisableAsync(login);
         await _logins.RunAsync([.. login.Command, "--login-action", "remove"]);
-        login.Exists = login.IsEnabled = login.HasFormer = false;
+        login.Exists = login.IsEnabled = login.HasPreviousPassword = false;
         MarkRevoked(login, _ => true);
         return true;
     }
@@ -175,7 +175,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         foreach (var lost in _credentials.Where(each => each.Works && each.Kind != Kind.Password && each.Step > snapshot.Step))
         {
             Assert.Contains(lost.Kind == Kind.OwnKey ? $"own-{lost.Step} (id" : $"key of {lost.Login.Name}", LabLogins.Warnings(outcome));
-            lost.HasEnded = true;
+            lost.IsRevoked = true;
         }
         return true;
     }
@@ -200,7 +200,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
     private void MarkRevoked(Login login, Func<Credential, bool> predicate)
     {
-        foreach (var credential in _credentials.Where(each => each.Login == login && predicate(each))) credential.HasEnded = true;
+        foreach (var credential in _credentials.Where(each => each.Login == login && predicate(each))) credential.IsRevoked = true;
     }
 
     /// <summary>
@@ -214,7 +214,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         void Check(Kind kind, bool isExpected, string? published)
         {
             var ofKind = _credentials.FindAll(each => each.Login == login && each.Kind == kind);
-            var current = ofKind.SingleOrDefault(each => each.Generation == login.Generation && !each.HasEnded);
+            var current = ofKind.SingleOrDefault(each => each.Generation == login.Generation && !each.IsRevoked);
             Assert.True(isExpected == published is not null, $"step {_step}: SSM has {(isExpected ? "no" : "a")} {kind} of {login.Name}");
             if (published is null || published == current?.Header) return;
 
@@ -252,7 +252,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
         public bool WantsKey { get; set; }
 
-        public bool HasFormer { get; set; }
+        public bool HasPreviousPassword { get; set; }
 
         public string Index { get; set; } = Indices[0];
 
@@ -263,8 +263,8 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     /// <param name="Step">The step in which the credential was created.</param>
     private sealed record Credential(Login Login, Kind Kind, string Header, int Generation, int Step)
     {
-        public bool HasEnded { get; set; }
+        public bool IsRevoked { get; set; }
 
-        public bool Works => !HasEnded && Login.IsEnabled;
+        public bool Works => !IsRevoked && Login.IsEnabled;
     }
 }

@@ -12,7 +12,7 @@ internal sealed class GeneratedMove
     private const int MaxRefusals = 6;
 
     private readonly Lab _lab;
-    private readonly OldSide _old;
+    private readonly SourceCluster _old;
     private readonly PlainClient _newCluster;
     private readonly string _prefix;
     private readonly Random _random;
@@ -20,7 +20,7 @@ internal sealed class GeneratedMove
     private readonly SameResponses _comparer;
     private int _snapshotCount;
 
-    public GeneratedMove(Lab lab, OldSide old, PlainClient newCluster, int seed)
+    public GeneratedMove(Lab lab, SourceCluster old, PlainClient newCluster, int seed)
     {
         _lab = lab;
         _old = old;
@@ -38,7 +38,7 @@ internal sealed class GeneratedMove
 
     /// <summary>Runs all seeds, even after a failure.</summary>
     /// <returns>How often each kind of event occurred.</returns>
-    public static async Task<string> CheckAsync(Lab lab, OldSide old, PlainClient newCluster, IEnumerable<int> seeds)
+    public static async Task<string> CheckAsync(Lab lab, SourceCluster old, PlainClient newCluster, IEnumerable<int> seeds)
     {
         var moves = seeds.Select(seed => new GeneratedMove(lab, old, newCluster, seed)).ToList();
         var failures = new List<string>();
@@ -55,7 +55,7 @@ internal sealed class GeneratedMove
     /// <returns>A description of the violated property, or null if all properties hold.</returns>
     public async Task<string?> FindViolationAsync()
     {
-        _lab.Begin(TimeSpan.FromMinutes(30));
+        _lab.BeginScenario(TimeSpan.FromMinutes(30));
         try
         {
             await MoveAllAsync();
@@ -86,14 +86,15 @@ internal sealed class GeneratedMove
             if (_activity.Events.Contains(GiveUpEvent(part))) await BlockAsAdvisedAsync(lastRound, part);
 
             _activity.StopEventsFor(index => IsInPart(part, index));
-            var names = await _comparer.RequireAsync(index => parts[..(position + 1)].Any(moved => IsInPart(moved, index)), IsNamed);
+            var names = await _comparer.RequireAsync(
+                index => parts[..(position + 1)].Any(moved => IsInPart(moved, index)), IsAliasReported);
             Require(names > 0, "nothing was compared");
             Require(await GiveUpCommandAsync() is null, "property 4: Status shows a move that has ended");
 
             var health = await _newCluster.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
             Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
 
-            bool IsNamed(string alias, IEnumerable<string> moved) => !moved.Any(index => IsInPart(part, index))
+            bool IsAliasReported(string alias, IEnumerable<string> moved) => !moved.Any(index => IsInPart(part, index))
                 && lastRound.Output.Contains($"{alias} has a different write index", StringComparison.Ordinal);
         }
     }
@@ -104,7 +105,7 @@ internal sealed class GeneratedMove
         var closed = indices.Where(index => SameResponses.IsClosed(index.Value)).Select(index => index.Key);
         List<string> notMovedNames = [.. _activity.Unmovable, .. closed];
         var open = indices.Where(index => !SameResponses.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
-        if (open.Exists(settings => settings[OldSide.AmazonsSetting] is not null)) notMovedNames.Add(OldSide.AmazonsSetting);
+        if (open.Exists(settings => settings[SourceCluster.AmazonsSetting] is not null)) notMovedNames.Add(SourceCluster.AmazonsSetting);
         notMovedNames.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
 
         foreach (var (index, phrase) in _activity.Differences.Where(each => IsInPart(part, each.Index)))
@@ -144,7 +145,7 @@ internal sealed class GeneratedMove
     {
         var round = await RunAsync(move);
         Require(round.Succeeded, $"a round has stopped: {round.Output}");
-        _activity.Changed.Clear();
+        _activity.ChangedIndices.Clear();
     }
 
     private async Task GiveUpAsync(string command, string part)
@@ -171,12 +172,14 @@ internal sealed class GeneratedMove
 
         var lastRound = await RunAsync($"{move} --move-last");
         Require(lastRound.Succeeded, $"property 2: the dry run has passed, and the last round has not: {lastRound.Output}");
-        if (PlantBug is not null) await PlantBug(_activity.Open.First(index => IsInPart(part, index)));
+        if (PlantBug is not null) await PlantBug(_activity.OpenIndices.First(index => IsInPart(part, index)));
 
-        foreach (var (index, identity) in await IndexUuidsAsync())
+        foreach (var (index, uuid) in await IndexUuidsAsync())
         {
-            var isKept = before.GetValueOrDefault(index, identity) == identity;
-            Require(isKept || _activity.Changed.Contains(index), $"property 3: {index} has not changed, and was restored in the pause");
+            var isKept = before.GetValueOrDefault(index, uuid) == uuid;
+            Require(
+                isKept || _activity.ChangedIndices.Contains(index),
+                $"property 3: {index} has not changed, and was restored in the pause");
             if (isKept) continue;
 
             var count = (await _newCluster.GetAsync($"/{index}/_count"))["count"];
@@ -206,7 +209,7 @@ internal sealed class GeneratedMove
 
     private async Task WriteLateAsync(string move, string part)
     {
-        var index = _activity.Open.First(index => IsInPart(part, index));
+        var index = _activity.OpenIndices.First(index => IsInPart(part, index));
         await _activity.WriteAsync(index);
         _activity.Events.Add($"a write after the last snapshot: {index}");
         Require(!(await RunAsync($"{move} --move-last")).Succeeded, "property 1: the last round has passed without a late write");
@@ -238,7 +241,7 @@ internal sealed class GeneratedMove
     private async Task CleanUpAsync()
     {
         var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "move-in"));
-        File.WriteAllText(Path.Combine(folder.FullName, $"{_prefix}{_lab.Mode}.txt"), _lab.Printed);
+        File.WriteAllText(Path.Combine(folder.FullName, $"{_prefix}{_lab.Mode}.txt"), _lab.Transcript);
 
         foreach (var cluster in new[] { _newCluster, _old.Client })
         {
@@ -253,7 +256,7 @@ internal sealed class GeneratedMove
 
     private Task SnapshotAsync() => _old.SnapshotAsync(Repository, $"move-{++_snapshotCount}");
 
-    private Task<LabRun> RunAsync(string command) => _lab.RunAsync(PrintedAdvice.SplitArguments(command), _old.Login);
+    private Task<LabRun> RunAsync(string command) => _lab.RunAsync(PrintedAdvice.SplitArguments(command), _old.CredentialHooks);
 
     private Task<LabRun> ConfirmAsync(string command) => _lab.MustAsync($"{command} --confirm {Lab.ClusterName}");
 

@@ -10,9 +10,9 @@ namespace Quorum.Scenarios.Moving;
 internal sealed class MoveCases(Lab lab, string index)
 {
     /// <summary>What the second snapshot holds: document 1 is deleted, 2 is changed, and 4 is new.</summary>
-    private const string Second = "2=changed 3=first 4=added";
+    private const string SecondSnapshotContent = "2=changed 3=first 4=added";
 
-    public string Round(int snapshot) => $"MoveIn --move-from backups/{index}/ --move-snapshot move-{snapshot}";
+    public string RoundCommand(int snapshot) => $"MoveIn --move-from backups/{index}/ --move-snapshot move-{snapshot}";
 
     /// <summary>Takes two snapshots of the index and its alias, then runs a round of the move from the first snapshot.</summary>
     public async Task BeginAsync()
@@ -30,21 +30,21 @@ internal sealed class MoveCases(Lab lab, string index)
 
         await lab.SendAsync("DELETE", $"/{index}");
         await lab.SendAsync("DELETE", "/_snapshot/old");
-        await lab.MustAsync(Round(1));
+        await lab.MustAsync(RoundCommand(1));
     }
 
     public async Task<string> CheckInterruptedRoundsAsync()
     {
         await BeginAsync();
-        await InterruptAndFinishAsync(Round(2), interruptAt: "restoring");
-        await RequireDocumentsAsync(index, Second);
+        await InterruptAndFinishAsync(RoundCommand(2), interruptAt: "restoring");
+        await RequireDocumentsAsync(index, SecondSnapshotContent);
 
         // Simulate a runner that died after closing the index and before restoring it.
         await lab.SendAsync("POST", $"/{index}/_close");
-        await InterruptAndFinishAsync($"{Round(2)} --move-last", interruptAt: "restoring");
+        await InterruptAndFinishAsync($"{RoundCommand(2)} --move-last", interruptAt: "restoring");
         await PutAsync(5, "here");
-        await ExpectRefusalAsync(lab, $"{Round(2)} --move-last", "overwrites only indices that the current move copied");
-        await RequireDocumentsAsync($"{index}-now", $"{Second} 5=here");
+        await ExpectRefusalAsync(lab, $"{RoundCommand(2)} --move-last", "overwrites only indices that the current move copied");
+        await RequireDocumentsAsync($"{index}-now", $"{SecondSnapshotContent} 5=here");
 
         await lab.SendAsync("DELETE", $"/{index}");
         return "Ctrl+C in a round and in the last: Status named each, and its command finished it with all documents";
@@ -54,13 +54,13 @@ internal sealed class MoveCases(Lab lab, string index)
     {
         await BeginAsync();
         await lab.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":false}""");
-        await ExpectRefusalAsync(lab, Round(2), "its write block was removed on this cluster");
+        await ExpectRefusalAsync(lab, RoundCommand(2), "its write block was removed on this cluster");
 
         // Hide the write: keep the document count the same, and add the write block again.
         await PutAsync(3, "here");
         await lab.SendAsync("PUT", $"/{index}/_block/write");
-        await ExpectRefusalAsync(lab, $"{Round(2)} --dry-run", "it has received writes on this cluster");
-        var refused = await ExpectRefusalAsync(lab, Round(2), "it has received writes on this cluster");
+        await ExpectRefusalAsync(lab, $"{RoundCommand(2)} --dry-run", "it has received writes on this cluster");
+        var refused = await ExpectRefusalAsync(lab, RoundCommand(2), "it has received writes on this cluster");
         await ExpectRefusalAsync(lab, $"MoveIn --move-give-up delete --confirm {Lab.ClusterName}", "writes that only this cluster has");
         await RequireDocumentsAsync(index, "1=first 2=first 3=here");
         await RequireNothingInProgressAsync();
@@ -68,9 +68,9 @@ internal sealed class MoveCases(Lab lab, string index)
         var deleteCommand = PrintedAdvice.First(refused.Output)!.Commands[0];
         Require(!(await lab.RunAsync(deleteCommand)).Succeeded, "the advice deletes without consent");
         await lab.MustAsync($"{deleteCommand} --confirm {lab.Settings.ClusterName}");
-        await lab.MustAsync(Round(2));
-        await ExpectRefusalAsync(lab, Round(1), "from a newer snapshot");
-        await RequireDocumentsAsync(index, Second);
+        await lab.MustAsync(RoundCommand(2));
+        await ExpectRefusalAsync(lab, RoundCommand(1), "from a newer snapshot");
+        await RequireDocumentsAsync(index, SecondSnapshotContent);
 
         await lab.SendAsync("DELETE", $"/{index}");
         return "refused, and the write is kept; after the advised delete the round came";
@@ -80,7 +80,7 @@ internal sealed class MoveCases(Lab lab, string index)
     {
         await BeginAsync();
         await lab.MustAsync("Snapshot");
-        await lab.MustAsync($"{Round(2)} --move-last");
+        await lab.MustAsync($"{RoundCommand(2)} --move-last");
         await lab.SendAsync("DELETE", $"/{index}");
 
         var restored = await lab.MustAsync($"RestoreData --restore-indices {index}");

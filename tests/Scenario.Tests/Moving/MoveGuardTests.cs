@@ -36,7 +36,7 @@ public sealed class MoveGuardTests : LabScenario
         await Lab.SendAsync("PUT", "/shop/_block/write");
         Lab.Conditions.BlankShardListings = blankListings;
         await MoveCases.ExpectRefusalAsync(Lab, $"{Delete} {ConfirmOption}", "writes that only this cluster has");
-        await MoveCases.ExpectRefusalAsync(Lab, move.Round(2), "Nothing was restored", "it has received writes on this cluster");
+        await MoveCases.ExpectRefusalAsync(Lab, move.RoundCommand(2), "Nothing was restored", "it has received writes on this cluster");
 
         await Lab.MustAsync($"MoveIn --move-give-up keep {ConfirmOption}");
         await Lab.SendAsync("PUT", "/shop/_doc/later?refresh=true", "{}");
@@ -51,7 +51,7 @@ public sealed class MoveGuardTests : LabScenario
         Lab.Conditions.BlankShardListings = int.MaxValue;
 
         await MoveCases.ExpectRefusalAsync(Lab, $"{Delete} {ConfirmOption}", "writes that only this cluster has");
-        await MoveCases.ExpectRefusalAsync(Lab, move.Round(2), "one of its shards does not respond on this cluster");
+        await MoveCases.ExpectRefusalAsync(Lab, move.RoundCommand(2), "one of its shards does not respond on this cluster");
     }
 
     [Fact]
@@ -60,16 +60,16 @@ public sealed class MoveGuardTests : LabScenario
         var move = new MoveCases(Lab, "shop");
         await move.BeginAsync();
 
-        await AssertPrintsAsync($"{move.Round(1)} --dry-run", "would restore no new documents");
-        await AssertPrintsAsync(move.Round(1), "the selected indices are already up to date with snapshot move-1");
-        await AssertPrintsAsync($"{move.Round(2)} --move-last", "the old cluster was not compared");
+        await AssertPrintsAsync($"{move.RoundCommand(1)} --dry-run", "would restore no new documents");
+        await AssertPrintsAsync(move.RoundCommand(1), "the selected indices are already up to date with snapshot move-1");
+        await AssertPrintsAsync($"{move.RoundCommand(2)} --move-last", "the old cluster was not compared");
     }
 
     [Fact]
     public async Task LastRound_KilledOnceItsIndexTakesWrites_IsFinishedWithoutAnotherRestore()
     {
         var move = new MoveCases(Lab, "shop");
-        var lastRound = $"{move.Round(2)} --move-last";
+        var lastRound = $"{move.RoundCommand(2)} --move-last";
         await move.BeginAsync();
         var runner = new Runner();
         await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.SplitArguments(lastRound), new() { OnOutput = KillOnceWritable }));
@@ -96,7 +96,8 @@ public sealed class MoveGuardTests : LabScenario
         var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-indices shop-*";
         await Lab.SendAsync("PUT", "/ours", """{"aliases":{"mine":{}}}""");
         await old.Client.SendAsync("PUT", "/shop-1", """{"settings":{"number_of_replicas":0},"aliases":{"shop":{}}}""");
-        await old.Client.SendAsync("PUT", "/shop-2", $$$"""{"settings":{"number_of_replicas":3,"{{{OldSide.AmazonsSetting}}}":"all"}}""");
+        await old.Client.SendAsync(
+            "PUT", "/shop-2", $$$"""{"settings":{"number_of_replicas":3,"{{{SourceCluster.AmazonsSetting}}}":"all"}}""");
         await old.SnapshotAsync("backups", "first");
         var first = await RoundAsync(
             "", succeeds: true, "shop-1 had no replica", "shop-2 are reduced to 2", "so it is removed from shop-2");
@@ -118,13 +119,15 @@ public sealed class MoveGuardTests : LabScenario
         Assert.Matches(@"Aliases: shop\s", lastRound);
 
         async Task<string> RoundAsync(string options, bool succeeds, params string[] phrases) =>
-            Require(await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} {options}"), old.Login), succeeds, phrases);
+            Require(await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} {options}"), old.CredentialHooks), succeeds, phrases);
 
         async Task<string> LastRoundDuringWritesAsync(string[] indices, bool succeeds, params string[] phrases)
         {
             var writes = new List<Task>();
             var run =
-                await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} --move-last"), old.Login with { OnOutput = WriteAfterThePlan });
+                await Lab.RunAsync(
+                    PrintedAdvice.SplitArguments($"{move} --move-last"),
+                    old.CredentialHooks with { OnOutput = WriteAfterThePlan });
             await Task.WhenAll(writes);
             return Require(run, succeeds, phrases);
 

@@ -23,7 +23,8 @@ public sealed class MoveInTests : LabScenario
         var move = new MoveCases(Lab, "stock");
         await move.BeginAsync();
         var runner = new Runner();
-        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.SplitArguments(move.Round(2)), new() { OnOutput = KillInTheRestore }));
+        await runner.RunAsync(
+            () => Lab.RunAsync(PrintedAdvice.SplitArguments(move.RoundCommand(2)), new() { OnOutput = KillInTheRestore }));
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
 
         var givenUp = await Lab.MustAsync($"MoveIn --move-give-up delete --confirm {Lab.ClusterName}");
@@ -46,10 +47,10 @@ public sealed class MoveInTests : LabScenario
         await move.BeginAsync();
         var before = await Lab.SendAsync("GET", "/offers");
 
-        var nextRoundPlan = await Lab.MustAsync($"{move.Round(2)} --dry-run");
-        var repeatedRound = await Lab.MustAsync(move.Round(1));
+        var nextRoundPlan = await Lab.MustAsync($"{move.RoundCommand(2)} --dry-run");
+        var repeatedRound = await Lab.MustAsync(move.RoundCommand(1));
         await MoveCases.ExpectRefusalAsync(
-            Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "You can choose from: offers");
+            Lab, $"{move.RoundCommand(2)} --move-indices ofers", "has no index ofers", "You can choose from: offers");
 
         Assert.Contains("update  offers: 2 shards", nextRoundPlan.Output, StringComparison.Ordinal);
         Assert.Contains("keep    offers", repeatedRound.Output, StringComparison.Ordinal);
@@ -63,7 +64,7 @@ public sealed class MoveInTests : LabScenario
         await move.BeginAsync();
         await Lab.SendAsync("PUT", "/ours", """{"aliases":{"prices-now":{}}}""");
 
-        var last = await Lab.MustAsync($"{move.Round(2)} --move-last");
+        var last = await Lab.MustAsync($"{move.RoundCommand(2)} --move-last");
         var aliasedIndices = await Lab.GetAsync("/prices-now");
         await Lab.SendAsync("DELETE", "/ours");
 

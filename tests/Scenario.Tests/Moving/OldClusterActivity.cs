@@ -11,14 +11,14 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     public static readonly string[] Parts = ["a", "b"];
 
-    private readonly List<string> _open = [];
+    private readonly List<string> _openIndices = [];
     private int _nameCounter;
 
     /// <summary>The events so far, in chronological order.</summary>
     public List<string> Events { get; } = [];
 
     /// <summary>The indices whose documents or mappings have changed since this set was last cleared.</summary>
-    public HashSet<string> Changed { get; } = [];
+    public HashSet<string> ChangedIndices { get; } = [];
 
     /// <summary>The names of the old cluster's initial settings, definitions and indices that a move does not copy.</summary>
     public List<string> Unmovable { get; } = [];
@@ -26,7 +26,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     /// <summary>For each listed index, a phrase that the first plan must print about that index.</summary>
     public List<(string Index, string Words)> Differences { get; } = [];
 
-    public IReadOnlyList<string> Open => _open;
+    public IReadOnlyList<string> OpenIndices => _openIndices;
 
     /// <summary>An alias that points to several indices, one of which is its write index.</summary>
     public string SeriesAlias => $"{prefix}series";
@@ -43,13 +43,13 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     public async Task BeginAsync()
     {
         foreach (var part in Parts.Concat(random.GetItems(Parts, random.Next(2, 5)))) await CreateAsync(NewName(part));
-        foreach (var index in _open.Where(_ => OneIn(2))) await UpdateAliasesAsync(AddAliasAction(index, ReadAlias));
-        foreach (var index in _open.Where(_ => OneIn(2))) await MakeWriteIndexAsync(index);
-        await MakeWriteIndexAsync(AnyOf(_open));
-        await SwapAliasAsync(AnyOf(_open));
-        await UpdateAliasesAsync(AddAliasAction(AnyOf(_open), $"{prefix}tenant", """{"filter":{"term":{"n":1}}}"""));
+        foreach (var index in _openIndices.Where(_ => OneIn(2))) await UpdateAliasesAsync(AddAliasAction(index, ReadAlias));
+        foreach (var index in _openIndices.Where(_ => OneIn(2))) await MakeWriteIndexAsync(index);
+        await MakeWriteIndexAsync(AnyOf(_openIndices));
+        await SwapAliasAsync(AnyOf(_openIndices));
+        await UpdateAliasesAsync(AddAliasAction(AnyOf(_openIndices), $"{prefix}tenant", """{"filter":{"term":{"n":1}}}"""));
 
-        if (OneIn(3)) await CloseAsync(_open[^1]);
+        if (OneIn(3)) await CloseAsync(_openIndices[^1]);
         await MaybeAddIdleIndexAsync("stay read-only", """{"settings":{"index.blocks.write":true}}""");
         await MaybeAddIdleIndexAsync("are reduced to 2", """{"settings":{"number_of_replicas":4}}""");
         await MaybeAddIdleIndexAsync("ignore a boost", """{"mappings":{"properties":{"title":{"type":"text","boost":3.0}}}}""");
@@ -67,7 +67,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     public Task AfterTheLastSnapshotAsync() => RunRandomEventAsync(AdministratorEvents, max: 3);
 
     /// <summary>Stops generating events for indices that have moved, because their writers now use the new cluster.</summary>
-    public void StopEventsFor(Predicate<string> hasMoved) => _open.RemoveAll(hasMoved);
+    public void StopEventsFor(Predicate<string> hasMoved) => _openIndices.RemoveAll(hasMoved);
 
     /// <summary>Writes a document. The write may replace a document of the same size, in which case no count changes.</summary>
     public Task WriteAsync(string index)
@@ -78,7 +78,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     private async Task RunRandomEventAsync(Func<string, Task>[] events, int max)
     {
-        foreach (var runEvent in random.GetItems(events, random.Next(max + 1))) await runEvent(AnyOf(_open));
+        foreach (var runEvent in random.GetItems(events, random.Next(max + 1))) await runEvent(AnyOf(_openIndices));
     }
 
     private async Task CreateAsync(string index)
@@ -91,10 +91,10 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
         // Not every old cluster has the modules that these settings need.
         if (OneIn(3)) await TrySetAsync(index, "index.lifecycle.name", $"{prefix}policy");
-        if (OneIn(3)) await TrySetAsync(index, OldSide.AmazonsSetting, SeriesAlias);
+        if (OneIn(3)) await TrySetAsync(index, SourceCluster.AmazonsSetting, SeriesAlias);
 
-        _open.Add(index);
-        Changed.Add(index);
+        _openIndices.Add(index);
+        ChangedIndices.Add(index);
         for (var left = random.Next(4); left > 0; left--) await WriteAsync(index);
     }
 
@@ -107,7 +107,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         var index = NewName(Parts[random.Next(Parts.Length)]);
         if (!OneIn(3) || !(await old.TrySendAsync("PUT", $"/{index}", body)).IsSuccess) return;
 
-        Changed.Add(index);
+        ChangedIndices.Add(index);
         Differences.Add((index, phrase));
         Events.Add($"an index that a plan must name ({phrase}): {index}");
     }
@@ -173,7 +173,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     private async Task RecreateAsync(string index)
     {
-        _open.Remove(index);
+        _openIndices.Remove(index);
         await SendAsync("an index made anew", index, "DELETE");
         await CreateAsync(index);
     }
@@ -182,16 +182,16 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     private async Task ReplaceByAliasAsync(string index)
     {
         await CreateAsync(NewName(PartOf(index)));
-        _open.Remove(index);
+        _openIndices.Remove(index);
         await SendAsync("an alias in an index's place", index, "DELETE");
-        await UpdateAliasesAsync(AddAliasAction(_open[^1], index));
+        await UpdateAliasesAsync(AddAliasAction(_openIndices[^1], index));
     }
 
     private async Task RollOverAsync(string index)
     {
         await CreateAsync(NewName(PartOf(index)));
-        await MakeWriteIndexAsync(_open[^1]);
-        Events.Add($"a rollover: {_open[^1]}");
+        await MakeWriteIndexAsync(_openIndices[^1]);
+        Events.Add($"a rollover: {_openIndices[^1]}");
     }
 
     private async Task MakeWriteIndexAsync(string index)
@@ -205,7 +205,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     private async Task SwapAliasAsync(string index)
     {
         var indices = await IndicesOfAliasAsync(Current);
-        if (!indices.TrueForAll(_open.Contains)) return;
+        if (!indices.TrueForAll(_openIndices.Contains)) return;
 
         var removals = indices.Select(other => new JsonObject { ["remove"] = new JsonObject { ["index"] = other, ["alias"] = Current } });
         await UpdateAliasesAsync([.. removals, AddAliasAction(index, Current)]);
@@ -231,7 +231,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     private Task ChangeAsync(string eventName, string index, string method, string path, string? body = null)
     {
-        Changed.Add(index);
+        ChangedIndices.Add(index);
         return SendAsync(eventName, index, method, path, body);
     }
 
@@ -242,7 +242,8 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     }
 
     /// <summary>Removes an index from the list of open indices, unless that would leave its part of the move empty.</summary>
-    private bool TryRemoveIndex(string index) => _open.Count(other => PartOf(other) == PartOf(index)) > 1 && _open.Remove(index);
+    private bool TryRemoveIndex(string index) =>
+        _openIndices.Count(other => PartOf(other) == PartOf(index)) > 1 && _openIndices.Remove(index);
 
     private string NewName(string part) => $"{prefix}{part}-{++_nameCounter:00}";
 

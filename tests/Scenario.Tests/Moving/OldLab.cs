@@ -6,14 +6,14 @@ using Quorum.Secrets;
 namespace Quorum.Scenarios.Moving;
 
 /// <summary>A second in-memory lab that acts as the old cluster, with TLS and a login.</summary>
-internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, IAsyncDisposable
+internal sealed class OldLab(Lab oldLab, PlainClient client, Uri node) : SourceCluster, IAsyncDisposable
 {
     /// <summary>The simulator has no list of valid settings for this version, so its nodes accept the settings of any plugin.</summary>
     public const string AnySettingsVersion = "8.15.5";
 
     public override string Address => node.GetLeftPart(UriPartial.Authority);
 
-    public Lab Lab => own;
+    public Lab Lab => oldLab;
 
     public override PlainClient Client => client;
 
@@ -22,38 +22,38 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
     public static async Task<OldLab> StartNextToAsync(Lab lab, string version = AnySettingsVersion)
     {
         var port = $"{TestPorts.FindFree()}";
-        var own = await Lab.OpenAsync(Shape.Empty.With(("ClusterName", "old"), ("ElasticsearchVersion", version), ("LocalPort", port)));
+        var oldLab = await Lab.OpenAsync(Shape.Empty.With(("ClusterName", "old"), ("ElasticsearchVersion", version), ("LocalPort", port)));
         try
         {
-            return await SetUpAsync(own, lab);
+            return await SetUpAsync(oldLab, lab);
         }
         catch
         {
             // A lab that stayed open would make all later tests fail.
-            await own.DisposeAsync();
+            await oldLab.DisposeAsync();
             throw;
         }
     }
 
-    private static async Task<OldLab> SetUpAsync(Lab own, Lab lab)
+    private static async Task<OldLab> SetUpAsync(Lab oldLab, Lab lab)
     {
-        await own.MustAsync("Deploy");
+        await oldLab.MustAsync("Deploy");
         var bucket = Directory.CreateDirectory(Path.Combine(lab.Settings.LocalSnapshotFolder, Bucket));
-        Folders.Link(Path.Combine(own.Settings.LocalSnapshotFolder, Bucket), bucket.FullName);
+        Folders.Link(Path.Combine(oldLab.Settings.LocalSnapshotFolder, Bucket), bucket.FullName);
 
-        var nodes = await own.OnClusterAsync(async cluster => await cluster.NodesAsync(own.Cancellation));
-        var login = await own.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, own.Cancellation));
-        File.WriteAllText(own.PathOf("ca.pem"), login!.CaPem);
+        var nodes = await oldLab.OnClusterAsync(async cluster => await cluster.NodesAsync(oldLab.Cancellation));
+        var login = await oldLab.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, oldLab.Cancellation));
+        File.WriteAllText(oldLab.PathOf("ca.pem"), login!.CaPem);
 
-        var old = new OldLab(own, new(await own.HttpAsync(), lab), nodes[0]);
-        old.Login.Variables[OldLogin.CaFileVariable] = own.PathOf("ca.pem");
-        old.Login.Variables[OldLogin.Password] = login.Password;
+        var old = new OldLab(oldLab, new(await oldLab.HttpAsync(), lab), nodes[0]);
+        old.CredentialHooks.Variables[OldLogin.CaFileVariable] = oldLab.PathOf("ca.pem");
+        old.CredentialHooks.Variables[OldLogin.Password] = login.Password;
         return old;
     }
 
     public ValueTask DisposeAsync()
     {
         client.Dispose();
-        return own.DisposeAsync();
+        return oldLab.DisposeAsync();
     }
 }

@@ -97,7 +97,7 @@ internal sealed class SameResponses(PlainClient oldCluster, PlainClient current,
 
     private static string SettingsOf(JsonNode index) => Sorted(
         from setting in index["settings"]!.AsObject()
-        where !ClusterSpecificSettings.Contains(setting.Key) && setting.Key != OldSide.AmazonsSetting
+        where !ClusterSpecificSettings.Contains(setting.Key) && setting.Key != SourceCluster.AmazonsSetting
         select $"{setting.Key}={setting.Value}");
 
     private static string Flatten(JsonNode? node, string path = "") => node is JsonObject parts

@@ -58,18 +58,18 @@ public sealed class TwoClusterTests : IAsyncLifetime
         var kills = 0;
         for (; ; kills++)
         {
-            _lab.Begin(TimeSpan.FromMinutes(30));
+            _lab.BeginScenario(TimeSpan.FromMinutes(30));
             var prefix = $"k{kills}-";
             var lastRound = PrintedAdvice.SplitArguments($"{_moveCommand} --move-indices {prefix}* --move-last");
             await GiveTheLastRoundAllKindsOfWorkAsync(prefix);
 
             var runner = new Runner(diesAtWrite: kills, lastWriteArrives: true);
-            await runner.RunAsync(() => _lab.RunAsync(lastRound, _old.Login));
+            await runner.RunAsync(() => _lab.RunAsync(lastRound, _old.CredentialHooks));
             if (!runner.IsDead) break;
 
             await _lab.Clock.Delay(TimeSpan.FromSeconds(30), _lab.Cancellation);
             if ((await _lab.MustAsync("Status")).Output.Contains("MoveIn", StringComparison.Ordinal))
-                Assert.True((await _lab.RunAsync(lastRound, _old.Login)).Succeeded, _lab.Printed);
+                Assert.True((await _lab.RunAsync(lastRound, _old.CredentialHooks)).Succeeded, _lab.Transcript);
 
             await new SameResponses(OldClient, newCluster, prefix).RequireAsync(_ => true);
             foreach (var cluster in new[] { OldClient, newCluster }) await cluster.SendAsync("DELETE", $"/{prefix}changed,{prefix}kept");
@@ -152,8 +152,8 @@ public sealed class TwoClusterTests : IAsyncLifetime
             { "cluster": ["monitor"], "indices": [{ "names": ["shop"], "privileges": ["monitor", "view_index_metadata"] }] }
             """);
         await OldClient.SendAsync("PUT", "/_security/user/mover", """{"password":"a-long-password","roles":["mover"]}""");
-        _old.Login.Variables[OldLogin.User] = "mover";
-        _old.Login.Variables[OldLogin.Password] = "a-long-password";
+        _old.CredentialHooks.Variables[OldLogin.User] = "mover";
+        _old.CredentialHooks.Variables[OldLogin.Password] = "a-long-password";
 
         await ExpectRefusalAsync(
             "--move-last", "wages: your login for the old cluster has no permission to see it", "synonym sets were not compared");
@@ -184,7 +184,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Fact]
     public async Task Move_ThatAnEarlierReleaseBegan_Continues()
     {
-        await OldClient.SendAsync("PUT", "/shop", $$"""{ "settings": { "{{OldSide.AmazonsSetting}}": "all" } }""");
+        await OldClient.SendAsync("PUT", "/shop", $$"""{ "settings": { "{{SourceCluster.AmazonsSetting}}": "all" } }""");
         await RoundAsync();
         var settings = (await _lab.GetAsync("/shop/_settings?flat_settings=true"))["shop"]!["settings"]!;
         var legacyMark = string.Join('_', $"{settings[MoveMark.Setting]}".Split('_')[..4]);
@@ -203,7 +203,10 @@ public sealed class TwoClusterTests : IAsyncLifetime
     private async Task GiveTheLastRoundAllKindsOfWorkAsync(string prefix)
     {
         await OldClient.SendAsync("PUT", $"/{prefix}changed", $$"""
-            { "settings": { "{{OldSide.AmazonsSetting}}": "all", "index.lifecycle.name": "days" }, "aliases": { "{{prefix}}all": {} } }
+            {
+              "settings": { "{{SourceCluster.AmazonsSetting}}": "all", "index.lifecycle.name": "days" },
+              "aliases": { "{{prefix}}all": {} }
+            }
             """);
         await CreateAsync($"{prefix}kept", $"{prefix}expired");
         await RoundAsync($"--move-indices {prefix}*");
@@ -240,6 +243,6 @@ public sealed class TwoClusterTests : IAsyncLifetime
     {
         await OldClient.UntilGreenAsync();
         await _old.SnapshotAsync("backups", $"move-{++_snapshotCount}");
-        return await _lab.RunAsync(PrintedAdvice.SplitArguments($"{_moveCommand} {options}"), _old.Login);
+        return await _lab.RunAsync(PrintedAdvice.SplitArguments($"{_moveCommand} {options}"), _old.CredentialHooks);
     }
 }

@@ -27,7 +27,7 @@ internal sealed class AffectedSlot(Lab lab, string name)
     public void Apply(Action<AffectedSlot> change) => _world.Do(() =>
     {
         change(this);
-        GroupInstances.GoOn(_world, Inventory);
+        GroupInstances.ResumeReplacements(_world, Inventory);
     });
 
     public void TerminateInstance() => GroupInstances.Terminate(_world, Inventory, Instance);

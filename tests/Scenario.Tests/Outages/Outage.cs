@@ -20,8 +20,8 @@ internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> 
             UselessAdvice = ["expects the zone to recover"],
         },
         new("hung-instance", "instance-impaired", slot => SetHung(slot, true), slot => SetHung(slot, false)),
-        Held("held-volume", canForceDetach: true),
-        Held("stuck-volume", canForceDetach: false) with { UselessAdvice = ["detach-volume"], LosesVolume = true },
+        WithHeldVolume("held-volume", canForceDetach: true),
+        WithHeldVolume("stuck-volume", canForceDetach: false) with { UselessAdvice = ["detach-volume"], LosesVolume = true },
         WithTerminatedInstance("copied-volume", "several-volumes",
             slot => slot.Inventory.Volumes.Add(
                 slot.Volume with { Id = slot.Inventory.NewId("vol"), Slot = "", Tags = new(slot.Volume.Tags), CreatedAt = slot.Now }),
@@ -72,7 +72,7 @@ internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> 
     private static Outage WithKilledNode(string name, string problem, Action<AffectedSlot> begin, Action<AffectedSlot> end) =>
         new(name, problem, begin + (slot => slot.KillNode()), end);
 
-    private static Outage Held(string name, bool canForceDetach) => WithTerminatedInstance(name, "volume-held",
+    private static Outage WithHeldVolume(string name, bool canForceDetach) => WithTerminatedInstance(name, "volume-held",
         slot => slot.Faults.StuckAttachments[slot.Volume.Id] = (slot.Instance.Id, canForceDetach),
         slot => slot.Faults.StuckAttachments.Clear());
 

@@ -28,36 +28,36 @@ public sealed class OutagePropertyTests
         });
 
     public static IEnumerable<TheoryDataRow<string, bool, bool, bool>> Cases =>
-        AllCases.Select(each => new TheoryDataRow<string, bool, bool, bool>(each.Outage, each.OfAZone, each.Lasts, each.InARoll));
+        AllCases.Select(each => new TheoryDataRow<string, bool, bool, bool>(each.Outage, each.IsZonal, each.IsPermanent, each.InARoll));
 
-    private static IEnumerable<(string Outage, bool OfAZone, bool Lasts, bool InARoll)> AllCases =>
+    private static IEnumerable<(string Outage, bool IsZonal, bool IsPermanent, bool InARoll)> AllCases =>
         from outage in Outage.All
-        from ofAZone in new[] { false, true }
+        from isZonal in new[] { false, true }
         from isPermanent in new[] { false, true }
         from inARoll in new[] { false, true }
-        where (ofAZone || !outage.IsOfAZone) && !(isPermanent && outage.IsAlwaysTemporary)
-        select (outage.Name, ofAZone, isPermanent, inARoll);
+        where (isZonal || !outage.IsOfAZone) && !(isPermanent && outage.IsAlwaysTemporary)
+        select (outage.Name, isZonal, isPermanent, inARoll);
 
     [Theory]
     [MemberData(nameof(Cases))]
     [Trait(Tier.Name, Tier.Scheduled)]
-    public Task Outage_FollowedAsPrinted_IsNamedAndEndsInThreeCompleteZones(string outage, bool ofAZone, bool isPermanent, bool inARoll) =>
-        CheckAsync(Outage.FindByName(outage), ofAZone, isPermanent, inARoll);
+    public Task Outage_FollowedAsPrinted_IsNamedAndEndsInThreeCompleteZones(string outage, bool isZonal, bool isPermanent, bool inARoll) =>
+        CheckAsync(Outage.FindByName(outage), isZonal, isPermanent, inARoll);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_IsNamedAndEndsInThreeCompleteZones()
     {
         var random = new SeededRandom(SampleSeed.Value);
-        foreach (var (outage, ofAZone, isPermanent, inARoll) in AllCases.OrderBy(_ => random.NextUInt64()).Take(SampleSize))
-            await CheckAsync(Outage.FindByName(outage), ofAZone, isPermanent, inARoll);
+        foreach (var (outage, isZonal, isPermanent, inARoll) in AllCases.OrderBy(_ => random.NextUInt64()).Take(SampleSize))
+            await CheckAsync(Outage.FindByName(outage), isZonal, isPermanent, inARoll);
     }
 
-    private static async Task CheckAsync(Outage outage, bool ofAZone, bool isPermanent, bool inARoll)
+    private static async Task CheckAsync(Outage outage, bool isZonal, bool isPermanent, bool inARoll)
     {
         await using var lab = await Lab.OpenAsync(WithUsers);
-        lab.Begin(TimeSpan.FromHours(1));
-        string[] names = ofAZone ? ["es-c1", "es-c2"] : ["es-c1"];
+        lab.BeginScenario(TimeSpan.FromHours(1));
+        string[] names = isZonal ? ["es-c1", "es-c2"] : ["es-c1"];
         var slots = names.Select(name => new AffectedSlot(lab, name)).ToList();
         try
         {
@@ -76,7 +76,7 @@ public sealed class OutagePropertyTests
         catch (Exception error)
         {
             throw new GuaranteeViolatedException(
-                $"{outage.Name}, zone {ofAZone}, lasts {isPermanent}, in a roll {inARoll}: {error}\n{lab.Printed}");
+                $"{outage.Name}, zone {isZonal}, lasts {isPermanent}, in a roll {inARoll}: {error}\n{lab.Transcript}");
         }
     }
 
@@ -124,9 +124,9 @@ public sealed class OutagePropertyTests
         var scenario = new FailureScenario(outage.Name, "", _ => Task.CompletedTask)
         {
             SkippedAdvice = isPermanent ? outage.UselessAdvice : [],
-            ByHand = [("correct bootCommands", FixBootCommandsAsync)],
+            ManualSteps = [("correct bootCommands", FixBootCommandsAsync)],
         };
-        return new SimulatedOperator(lab, scenario) { Run = command => RunAsync(lab, command) }.FollowAdviceAsync();
+        return new SimulatedOperator(lab, scenario) { RunOverride = command => RunAsync(lab, command) }.FollowAdviceAsync();
 
         static Task FixBootCommandsAsync(Lab lab)
         {

@@ -70,13 +70,13 @@ public sealed class OutageRecoveryTests : LabScenario
     {
         var before = await Lab.TasksAsync();
         await Lab.MustAsync("Restart --slot-to-restart es-b1");
-        var afterOne = await Lab.TasksAsync();
-        Assert.StartsWith("service:es-b1 ", Assert.Single(before.Except(afterOne)));
+        var afterOneSlot = await Lab.TasksAsync();
+        Assert.StartsWith("service:es-b1 ", Assert.Single(before.Except(afterOneSlot)));
 
         Assert.False((await Lab.RunAsync("Restart", interruptAt: "rejoined and recovered")).Succeeded);
         await Lab.MustAsync("Restart");
         var afterAll = await Lab.TasksAsync();
-        Assert.Empty(afterOne.Intersect(afterAll));
+        Assert.Empty(afterOneSlot.Intersect(afterAll));
         Assert.Equal(1 + 3, (await Lab.StoppedTasksAsync()).Count(task => task.Group.StartsWith("service:", StringComparison.Ordinal)));
 
         Assert.Contains("There is nothing to roll back", (await Lab.RunAsync("Rollback")).Output);
@@ -187,15 +187,15 @@ public sealed class OutageRecoveryTests : LabScenario
     {
         Lab.SetInfraOption("zoneLetters", "a,b,d");
 
-        var exchanged = await Lab.WhileRefusingAsync("private-c", () => Lab.MustAsync("Deploy"));
+        var zoneReplacement = await Lab.WhileRefusingAsync("private-c", () => Lab.MustAsync("Deploy"));
 
-        Assert.Contains("1 slot drained and removed", exchanged.Output);
+        Assert.Contains("1 slot drained and removed", zoneReplacement.Output);
         Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Name));
         Assert.Equal(3, (await Lab.InstancesAsync("running")).Count);
 
         Lab.SetInfraOption("zoneLetters", "a,e,d");
         Assert.False((await Lab.RunAsync("ProvisionInfra --allow es-c1-data+es-b1-data")).Succeeded);
-        Assert.Contains("address space for only one old zone", Lab.Printed);
+        Assert.Contains("address space for only one old zone", Lab.Transcript);
 
         Lab.SetInfraOption("zoneLetters", "a,b,d");
         await Lab.MustAsync("Deploy --allow es-c1-data");

@@ -46,7 +46,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     {
         Set("endpointPrincipals", Principal);
         await ReplaceZoneAsync();
-        Connect(LiveResource("endpoint-service").Id!);
+        ConnectEndpoint(LiveResource("endpoint-service").Id!);
 
         var result = await RunInWorkflowAsync($"{DeleteZone}+balancer");
 
@@ -82,7 +82,7 @@ public sealed class PreviousZoneTests : CompanyScenario
         var arns = new JsonArray(LiveResource("balancer-listener").Text("loadBalancerArn"));
         var inputs = new JsonObject { ["networkLoadBalancerArns"] = arns };
         Lab.World.Do(() => Account.Put(new(ResourceTypes.EndpointService, "theirs", "urn:theirs", inputs, Custom: true, "vpce-svc-1")));
-        Connect("vpce-svc-1");
+        ConnectEndpoint("vpce-svc-1");
 
         var result = await RunInWorkflowAsync(DeleteZone);
 
@@ -176,7 +176,7 @@ public sealed class PreviousZoneTests : CompanyScenario
 
         var kibana = await Lab.OnClusterAsync(cluster => cluster.Kibana!.Service.ReadAsync(Lab.Cancellation));
         Assert.Equal(NewSubnets, kibana.Service!.NetworkConfiguration.AwsvpcConfiguration.Subnets);
-        Assert.False(kibana.HasFormerTasks);
+        Assert.False(kibana.HasOutdatedTasks);
         Assert.Null(kibana.Problem);
         Assert.Matches("administrator.*policy-deploy-kibana|policy-deploy-kibana.*administrator", planned.Output);
         Assert.Contains("start a task in the new subnets", planned.Output);
@@ -191,7 +191,7 @@ public sealed class PreviousZoneTests : CompanyScenario
         return Lab.MustAsync("Deploy");
     }
 
-    private void Connect(string serviceId)
+    private void ConnectEndpoint(string serviceId)
     {
         var inputs = new JsonObject { ["serviceName"] = $"com.amazonaws.vpce.eu-central-1.{serviceId}" };
         Lab.World.Do(() => Account.Put(new(ResourceTypes.Endpoint, "shop", Endpoint, inputs, Custom: true, "vpce-shop")));

@@ -76,8 +76,8 @@ public sealed class CompleteOutputTests : LabScenario
 
         foreach (var command in (string[])["Plan", "Export", "Deploy", "History"]) await Lab.MustAsync(command);
 
-        Assert.DoesNotMatch(@"\n\s*forged", Lab.Printed);
-        Assert.Contains("infra/a<U+000A>forged.txt (added)", Lab.Printed);
-        Assert.Contains("b<U+000A>forged", Lab.Printed);
+        Assert.DoesNotMatch(@"\n\s*forged", Lab.Transcript);
+        Assert.Contains("infra/a<U+000A>forged.txt (added)", Lab.Transcript);
+        Assert.Contains("b<U+000A>forged", Lab.Transcript);
     }
 }

@@ -11,7 +11,7 @@ namespace Quorum.Scenarios.Output;
 public sealed class PlantedSecretTests : LabScenario
 {
     private const string Secret = "pl4nted_Zq7xKw9v", PipelineFile = "cluster/ingest/hook.json", Earlier = ".nuke/temp/earlier.json";
-    private const string SummaryFile = ".nuke/temp/summary.md", Since = $"Plan --since {Earlier}";
+    private const string SummaryFile = ".nuke/temp/summary.md", PlanSince = $"Plan --since {Earlier}";
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -29,7 +29,7 @@ public sealed class PlantedSecretTests : LabScenario
         File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
         WriteClusterFiles($"{Secret}2");
         PutOptions($"{Secret}2");
-        string[] commands = [Since, "Plan", "Deploy", "History", "Status", "Status --json", "Smoke", "Logs", "Export"];
+        string[] commands = [PlanSince, "Plan", "Deploy", "History", "Status", "Status --json", "Smoke", "Logs", "Export"];
         foreach (var command in commands) await RunWithoutLeakAsync(command);
         Assert.Contains($"{Secret}2", await Lab.SendAsync("GET", "/_ingest/pipeline/hook"));
     }
@@ -55,12 +55,12 @@ public sealed class PlantedSecretTests : LabScenario
         PutOptions(Secret);
         await RunWithoutLeakAsync("Plan");
         File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
-        var unchangedPlan = await RunWithoutLeakAsync(Since);
+        var unchangedPlan = await RunWithoutLeakAsync(PlanSince);
         Assert.Contains("Deploy would change nothing", unchangedPlan);
         Assert.DoesNotContain("tags", unchangedPlan);
 
         PutOptions($"{Secret}2");
-        var changedPlan = await RunWithoutLeakAsync(Since);
+        var changedPlan = await RunWithoutLeakAsync(PlanSince);
 
         Assert.Contains("bootCommands (changed)", changedPlan);
         Assert.Contains("userData", changedPlan);
@@ -82,7 +82,7 @@ public sealed class PlantedSecretTests : LabScenario
         // Releases masked only the login of a URL.
         Lab.Copy.Write(Earlier, plan.ToJsonString().Replace($"//ann:{Secret}@", $"//{Redaction.Mark}@"));
         Lab.Copy.Write(PipelineFile, PipelineWith(Secret).Replace("\"first\"", "\"second\""));
-        var output = await RunWithoutLeakAsync(Since);
+        var output = await RunWithoutLeakAsync(PlanSince);
 
         Assert.Contains("Deploy would apply changes from cluster/\n", output);
         Assert.Equal(["    description: first → second"], output.Split('\n').Where(line => line.Contains('→')));

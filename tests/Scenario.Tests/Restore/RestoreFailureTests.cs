@@ -37,7 +37,7 @@ public sealed class RestoreFailureTests : LabScenario
         Assert.Matches(@"These indices were not repaired: films, maps.* songs\s+films\S+ cannot be repaired in place", partialRepairOutput);
         Assert.Empty(await WriteBlockedIndicesAsync());
 
-        Assert.Contains("The restore stopped", await ExpectRefusalAsync(Refusals.AppliedButFailedCall));
+        Assert.Contains("The restore stopped", await ExpectRefusalAsync(RejectingHandler.AppliedButFailedCall));
         Assert.Equal(["films"], await WriteBlockedIndicesAsync());
 
         await SetWriteBlockAsync("films", "null");
@@ -203,12 +203,12 @@ public sealed class RestoreFailureTests : LabScenario
     /// <param name="rejectedCalls">Suffixes of the requests to reject. Each is rejected once, after the repair plan is printed.</param>
     private async Task<string> ExpectRefusalAsync(params string[] rejectedCalls)
     {
-        List<string> due = [];
+        List<string> callsToReject = [];
         var originalTransport = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = cas => new Refusals(due) { InnerHandler = originalTransport(cas) };
+        HttpTransport.TestOverride = cas => new RejectingHandler(callsToReject) { InnerHandler = originalTransport(cas) };
         try
         {
-            var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(Repair), new() { OnOutput = Read });
+            var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(Repair), new() { OnOutput = RejectOnceRepairing });
             Assert.False(run.Succeeded, run.Output);
             return run.Output;
         }
@@ -217,23 +217,24 @@ public sealed class RestoreFailureTests : LabScenario
             HttpTransport.TestOverride = originalTransport;
         }
 
-        void Read(string printed)
+        void RejectOnceRepairing(string printed)
         {
-            if (printed.Contains("Repair films", StringComparison.Ordinal)) due.AddRange(rejectedCalls);
+            if (printed.Contains("Repair films", StringComparison.Ordinal)) callsToReject.AddRange(rejectedCalls);
         }
     }
 
-    private sealed class Refusals(List<string> due) : DelegatingHandler
+    private sealed class RejectingHandler(List<string> callsToReject) : DelegatingHandler
     {
         /// <summary>The request that replaces an index. The test lets the request take effect, but returns an error.</summary>
         public const string AppliedButFailedCall = "-proved/_restore";
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            var call = due.Find(end => $"{request.Method} {request.RequestUri!.AbsolutePath}".EndsWith(end, StringComparison.Ordinal));
+            var call = callsToReject.Find(
+                end => $"{request.Method} {request.RequestUri!.AbsolutePath}".EndsWith(end, StringComparison.Ordinal));
             if (call is null) return await base.SendAsync(request, cancellationToken);
 
-            due.Remove(call);
+            callsToReject.Remove(call);
             if (call == AppliedButFailedCall) (await base.SendAsync(request, cancellationToken)).Dispose();
             return new(call == AppliedButFailedCall ? HttpStatusCode.InternalServerError : HttpStatusCode.BadRequest);
         }

@@ -45,7 +45,7 @@ public sealed class BusyClusterTests : LabScenario
 
         Lab.ConfigureRecovery("62mb");
         var (rolled, firstState) = await WhileBusyAsync(
-            "first", SnapshotSeconds.Roll, async () => RollTests.Proved(await Lab.MustDeployAsync()));
+            "first", SnapshotSeconds.Roll, async () => RollTests.RequireProof(await Lab.MustDeployAsync()));
         var (rollback, secondState) = await WhileBusyAsync("second", SnapshotSeconds.Rollback, () => Lab.MustAsync("Rollback"));
 
         Assert.True(rolled.Acknowledged > 0);
@@ -71,7 +71,7 @@ public sealed class BusyClusterTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Upgrade_WhoseSnapshotTakesHoursAndIsInterrupted_ShowsItsBytesAndTakesItOnce()
     {
-        Lab.Begin(TimeSpan.FromHours(4));
+        Lab.BeginScenario(TimeSpan.FromHours(4));
         await LimitSnapshotsAsync($"{await FillAsync(SnapshotIndex) / (3 * 3600)}b");
         Lab.Set("ElasticsearchVersion", NextVersion);
 
@@ -111,7 +111,11 @@ public sealed class BusyClusterTests : LabScenario
             var before = await Lab.TasksAsync();
             var (end, canResume) = (Lab.Clock.Now + minJobTime + TimeSpan.FromSeconds(extraSeconds), default(bool?));
             var job =
-                new RunHooks { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, OnEnded = results => canResume = results.CanResume };
+                new RunHooks
+                {
+                    Variables = { [RunDeadline.JobEndVariable] = $"{end:O}" },
+                    OnEnded = results => canResume = results.CanResume
+                };
 
             var run = await Lab.RunAsync(["Deploy"], job);
 
@@ -241,15 +245,16 @@ public sealed class BusyClusterTests : LabScenario
         try
         {
             var copies = (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == RelocatedIndex).ToList();
-            var free = (await client.NodesAsync(Lab.Cancellation)).FirstOrDefault(node => copies.All(copy => copy.NodeName != node.Name));
-            if (free is null || copies.Any(copy => copy.State != ShardState.Started)) return false;
+            var freeNode = (await client.NodesAsync(Lab.Cancellation))
+                .FirstOrDefault(node => copies.All(copy => copy.NodeName != node.Name));
+            if (freeNode is null || copies.Any(copy => copy.State != ShardState.Started)) return false;
 
             var move = new JsonObject
             {
                 ["index"] = RelocatedIndex,
                 ["shard"] = 0,
                 ["from_node"] = copies.Single(copy => copy.Primary).NodeName,
-                ["to_node"] = free.Name,
+                ["to_node"] = freeNode.Name,
             };
             await Lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$"""{"commands":[{"move":{{move.ToJsonString()}}}]}""");
             return true;

@@ -41,7 +41,7 @@ public sealed class LongSnapshotTests : LabScenario
     [Fact]
     public async Task Roll_WhenTwoRepositoriesLeaveNoGap_InterruptsOnlyBackupsAndNeverTwoInARow()
     {
-        Lab.Begin(TimeSpan.FromMinutes(10));
+        Lab.BeginScenario(TimeSpan.FromMinutes(10));
         await Lab.SetSnapshotDurationAsync(seconds: 25);
         await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/first");
 

@@ -103,7 +103,7 @@ public sealed class RehearsalParityTests : LabScenario
         {
             var cluster = await reader.ReadAsync(Lab.Cancellation);
             var noServices = new EcsSnapshot(default, [.. shape.Goal.Slots.Select(_ => SlotService.Absent)]);
-            var observed = await new ShardNeeds(shape).AddAsync(cluster, noServices, client, Lab.Cancellation);
+            var observed = await new ShardSizeReader(shape).AddAsync(cluster, noServices, client, Lab.Cancellation);
             return observed.Unread is null ? [.. Fields(observed, "")] : null;
         }
         catch (ElasticsearchException failure) when (failure.IsTemporary)

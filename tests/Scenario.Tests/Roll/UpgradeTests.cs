@@ -31,10 +31,10 @@ public sealed class UpgradeTests : LabScenario
         var before = await Lab.TasksAsync();
         var kept = await Lab.FillAsync("kept");
         IReadOnlyList<string[]> printed = [];
-        var good = Lab.BreakConfiguration();
+        var goodConfig = Lab.BreakConfiguration();
 
         var slot = await HaltAsync();
-        Assert.Equal(Others(before), Others(await Lab.TasksAsync()));
+        Assert.Equal(TasksOfOtherSlots(before), TasksOfOtherSlots(await Lab.TasksAsync()));
         Assert.Contains(await (await Lab.ClientAsync()).ShardsAsync(default), IsPrimary);
         var logs = Lab.OnClusterAsync((_, cluster) => cluster.LogsAsync(slot, default));
         page.Take("./build.sh Logs --profile prod --logs-of es-a1");
@@ -53,22 +53,23 @@ public sealed class UpgradeTests : LabScenario
         await WipeAsync();
 
         slot = await HaltAsync();
-        File.WriteAllText(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, goodConfig);
         var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
         Assert.Equal("completed", rolled.Report!.Outcome);
         Assert.Equal([slot], rolled.Report.Sets[0]);
         Assert.Equal(4, await Lab.StartedCopiesAsync("kept"));
         Assert.Empty(page.NotRun);
 
-        IEnumerable<string> Others(IEnumerable<string> tasks) => tasks.Where(task => !task.Contains($":{slot} "));
+        IEnumerable<string> TasksOfOtherSlots(IEnumerable<string> tasks) => tasks.Where(task => !task.Contains($":{slot} "));
 
         async Task<string> HaltAsync()
         {
             var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(Lab.SettingsFor(deploy)));
             Assert.Equal("halted", ended.Report.Outcome);
             Assert.Contains("8.17.2", ended.Message);
-            string[] ways = ["(1) either fix forward", "(2) or try to roll back", "(3) or wipe and rebuild", "(4) or restore the snapshot"];
-            Assert.All(ways, way => Assert.Contains(way, ended.Report.WayOut));
+            string[] remedies =
+                ["(1) either fix forward", "(2) or try to roll back", "(3) or wipe and rebuild", "(4) or restore the snapshot"];
+            Assert.All(remedies, remedy => Assert.Contains(remedy, ended.Report.WayOut));
             Assert.Equal(deploy, ended.Commands()[0]);
             printed = ended.Commands();
             return Assert.Single(ended.Report.Touched);
@@ -79,45 +80,46 @@ public sealed class UpgradeTests : LabScenario
             var command = page.Take("./build.sh WipeSlot --profile prod --slot-to-wipe es-a1");
             Assert.Equal([.. command[..^1], slot], printed.Single(each => each[0] == "WipeSlot"));
             var running = await Lab.TasksAsync();
-            var identity = Path.Combine(Lab.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
-            var former = (string)JsonNode.Parse(File.ReadAllText(identity))!["NodeId"]!;
+            var nodeIdFile = Path.Combine(Lab.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
+            var oldNodeId = (string)JsonNode.Parse(File.ReadAllText(nodeIdFile))!["NodeId"]!;
 
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.WipeAsync(slot, Recovery.CancelsAt(slot, "emptied")));
             var wiped = await Lab.WipeAsync(slot);
 
             Assert.Contains("joined with Elasticsearch 8.16.4", wiped.Outcome.Summary);
-            Assert.DoesNotContain(await (await Lab.ClientAsync()).NodesAsync(default), node => node.Id == former);
-            Assert.Equal(Others(running), Others(await Lab.TasksAsync()));
+            Assert.DoesNotContain(await (await Lab.ClientAsync()).NodesAsync(default), node => node.Id == oldNodeId);
+            Assert.Equal(TasksOfOtherSlots(running), TasksOfOtherSlots(await Lab.TasksAsync()));
             Assert.Equal((HealthStatus.Green, kept), ((await Lab.StatusAsync()).Health, await Lab.DigestAsync("kept")));
         }
 
         async Task RestoreElsewhereAsync()
         {
-            var broken = File.ReadAllText(Lab.ConfigPath);
-            var second = older with { Profile = "restored", ClusterName = "quorum-restored", LocalPort = RepositoryCopy.FreePort() };
+            var brokenConfig = File.ReadAllText(Lab.ConfigPath);
+            var restoredCluster =
+                older with { Profile = "restored", ClusterName = "quorum-restored", LocalPort = RepositoryCopy.FreePort() };
             page.Take("./build.sh Deploy --profile restored");
             var command = page.Take(
                 "./build.sh RestoreData --profile restored --restore-from quorum-prod --restore-snapshot quorum-before-8.17.2");
             Assert.Equal(command.Select(word => word.Replace("prod", "test")), printed.Single(each => each[0] == "RestoreData"));
             try
             {
-                File.WriteAllText(Lab.ConfigPath, good);
-                await Lab.DeployAsync(second);
-                await Lab.RestoreAsync(printed.Single(each => each[0] == "RestoreData"), second);
-                await Lab.SmokeAsync(second);
-                Assert.Equal(kept, await Lab.DigestAsync("kept", second));
+                File.WriteAllText(Lab.ConfigPath, goodConfig);
+                await Lab.DeployAsync(restoredCluster);
+                await Lab.RestoreAsync(printed.Single(each => each[0] == "RestoreData"), restoredCluster);
+                await Lab.SmokeAsync(restoredCluster);
+                Assert.Equal(kept, await Lab.DigestAsync("kept", restoredCluster));
             }
             finally
             {
-                await new LocalDownCommand(Forget: true).RunOnAsync(second, Lab.Clock);
-                File.WriteAllText(Lab.ConfigPath, broken);
+                await new LocalDownCommand(Forget: true).RunOnAsync(restoredCluster, Lab.Clock);
+                File.WriteAllText(Lab.ConfigPath, brokenConfig);
             }
         }
 
         async Task RollBackAsync(string command)
         {
-            var given = Lab.SettingsFor(page.Take(command));
-            await Lab.RollbackAsync(older with { AllowVersions = given.AllowVersions, SkipRules = given.SkipRules });
+            var pageSettings = Lab.SettingsFor(page.Take(command));
+            await Lab.RollbackAsync(older with { AllowVersions = pageSettings.AllowVersions, SkipRules = pageSettings.SkipRules });
             await Lab.UntilAsync(status => Lab.Slot(status, slot).InCluster);
         }
     }
@@ -146,8 +148,8 @@ public sealed class UpgradeTests : LabScenario
         Assert.Contains("PUT /<index>/_block/write", refused.WayOut);
         Assert.Equal(before, await Lab.TasksAsync());
 
-        using (var person = await Lab.HttpAsync())
-            (await person.PutAsync("/logs-2021/_block/write", null)).EnsureSuccessStatusCode();
+        using (var http = await Lab.HttpAsync())
+            (await http.PutAsync("/logs-2021/_block/write", null)).EnsureSuccessStatusCode();
         var (outcomes, rolled) = await Lab.DeployAsync(next);
 
         Assert.Equal("completed", rolled.Report!.Outcome);

@@ -36,7 +36,7 @@ public sealed class CommandRunnerTests : LabScenario
     [Fact]
     public void Commands_AndTheProductsTargets_AreTheSame()
     {
-        var buildType = TestInput.Program.BaseType!;
+        var buildType = TestInput.BuildType.BaseType!;
         var targets = buildType.GetInterfaces().Prepend(buildType).SelectMany(type => type.GetProperties())
             .Where(property => property.PropertyType.Name == "Target")
             .Select(property => property.Name);
@@ -188,7 +188,7 @@ public sealed class CommandRunnerTests : LabScenario
         var colleague = new LockOwner("a colleague", "colleague");
         try
         {
-            var failed = await Assert.ThrowsAsync<StageException>(() => RunAsync(new Stalled(async () =>
+            var failed = await Assert.ThrowsAsync<StageException>(() => RunAsync(new HangingCommand(async () =>
                 await context.Store.AcquireAsync(colleague, Lab.Clock.Now, expiry: TimeSpan.MinValue, default))));
 
             Assert.Equal("superseded: another run took the cluster's lock: a colleague", failed.Message);
@@ -265,9 +265,9 @@ public sealed class CommandRunnerTests : LabScenario
     }
 
     /// <summary>A command that keeps running until it is cancelled.</summary>
-    private sealed record Stalled(Func<Task> Meanwhile) : Command
+    private sealed record HangingCommand(Func<Task> WhileRunning) : Command
     {
-        public override string Name => nameof(Stalled);
+        public override string Name => nameof(HangingCommand);
 
         public override Effect Effect => Effect.ChangesCluster;
 
@@ -275,7 +275,7 @@ public sealed class CommandRunnerTests : LabScenario
 
         public override async Task<StageOutcome> RunAsync(CommandRun run)
         {
-            await Meanwhile();
+            await WhileRunning();
             await run.Context.Clock.Delay(TimeSpan.FromMinutes(5), run.Cancellation);
             return StageOutcome.Changed(Name, "nobody stopped it");
         }

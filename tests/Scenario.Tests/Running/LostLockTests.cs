@@ -28,7 +28,7 @@ public sealed class LostLockTests : LabScenario
     public async Task Call_WhoseLockExpiresJustBeforeSending_IsNotSent()
     {
         using var aws = new AwsClients(Lab.Settings);
-        aws.Permit = () => Task.FromResult<Action?>(() => throw new TransientPortException("too late"));
+        aws.GetLockCheck = () => Task.FromResult<Action?>(() => throw new TransientPortException("too late"));
 
         await AssertStopIsNotSentAsync(aws, "too late");
     }

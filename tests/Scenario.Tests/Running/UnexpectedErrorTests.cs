@@ -11,11 +11,11 @@ public sealed class UnexpectedErrorTests : LabScenario
     {
         Redaction.Shared.Add(Secret);
 
-        var brief = await RunWithABugAsync("Status");
+        var nonVerbose = await RunWithABugAsync("Status");
         var verbose = await RunWithABugAsync("Status", "--verbosity", "verbose");
 
-        Assert.Contains("./build.sh Status --verbosity verbose", brief.Output);
-        Assert.DoesNotContain(nameof(RunWithABugAsync), brief.Output);
+        Assert.Contains("./build.sh Status --verbosity verbose", nonVerbose.Output);
+        Assert.DoesNotContain(nameof(RunWithABugAsync), nonVerbose.Output);
         Assert.Contains(nameof(RunWithABugAsync), verbose.Output);
         Assert.DoesNotContain("for more details", verbose.Output);
         Assert.DoesNotContain(Secret, verbose.Output);

@@ -55,27 +55,34 @@ public sealed class OtherAccountTests : LabScenario
     [Fact]
     public async Task Roles_OfTheCluster_WriteOnlyItsOwnFolderAndDestroyNothing()
     {
-        var own = (await GoalAsync()).Settings["base_path"]!;
-        var (predecessor, otherCluster) = ($"{Lab.ClusterName}/111111111111-eu-west-1-x", own.Replace(Lab.ClusterName, "quorum-test-2"));
-        string[] final = ["DeleteObjectVersion", "DeleteBucket", "PutBucketVersioning", "PutLifecycleConfiguration", "PutBucketPolicy"];
+        var ownPath = (await GoalAsync()).Settings["base_path"]!;
+        var (predecessor, otherCluster) =
+            ($"{Lab.ClusterName}/111111111111-eu-west-1-x", ownPath.Replace(Lab.ClusterName, "quorum-test-2"));
+        string[] irreversibleActions =
+            ["DeleteObjectVersion", "DeleteBucket", "PutBucketVersioning", "PutLifecycleConfiguration", "PutBucketPolicy"];
         string[] roles = ["task", "instance", "execution", "bastion", "deploy", "nightly"];
 
         var allowed =
             from role in roles
-            from action in final.Concat(["GetObject", "PutObject", "DeleteObject"])
-            from folder in action.Contains("Object", StringComparison.Ordinal) ? [own, predecessor, otherCluster] : (string[])[""]
+            from action in irreversibleActions.Concat(["GetObject", "PutObject", "DeleteObject"])
+            from folder in action.Contains("Object", StringComparison.Ordinal) ? [ownPath, predecessor, otherCluster] : (string[])[""]
             where ConfiguredBucket.Allows(RoleOf(role), $"s3:{action}", ArnOf(folder))
             select (role, action, folder);
 
         Assert.Equal(
-            [("task", "GetObject", own), ("task", "GetObject", predecessor), ("task", "PutObject", own), ("task", "DeleteObject", own)],
+            [
+                ("task", "GetObject", ownPath),
+                ("task", "GetObject", predecessor),
+                ("task", "PutObject", ownPath),
+                ("task", "DeleteObject", ownPath)
+            ],
             allowed);
         Assert.True(ConfiguredBucket.Allows(RoleOf("deploy"), "s3:GetBucketVersioning", ArnOf("")));
 
         // Within one account, a role's own policy is enough for access, so only the bucket policy's Deny stops an overprivileged role.
         var overprivilegedRole = RoleOf("deploy") with { Policies = [S3FullAccessPolicy], Boundary = null };
         var sameAccount = ConfiguredBucket with { Account = Lab.Settings.AccountId };
-        Assert.All(final, action => Assert.False(sameAccount.Allows(overprivilegedRole, $"s3:{action}", ArnOf(""))));
+        Assert.All(irreversibleActions, action => Assert.False(sameAccount.Allows(overprivilegedRole, $"s3:{action}", ArnOf(""))));
         Assert.True((sameAccount with { Policy = "" }).Allows(overprivilegedRole, "s3:DeleteBucket", ArnOf("")));
     }
 

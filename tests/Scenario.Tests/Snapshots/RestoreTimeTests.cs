@@ -32,9 +32,10 @@ public sealed class RestoreTimeTests : LabScenario
             var (time, expected) = position == 1 || isLast
                 ? (startedAt, frequentSnapshots[position - 1])
                 : (startedAt.AddSeconds(2 + random.Next(1700)), snapshot);
-            var typed = $"{time.ToOffset(TimeSpan.FromHours(random.Next(24) - 11)):yyyy-MM-ddTHH:mm:sszzz}";
+            var timeText = $"{time.ToOffset(TimeSpan.FromHours(random.Next(24) - 11)):yyyy-MM-ddTHH:mm:sszzz}";
 
-            var run = await Lab.MustAsync($"RestoreData --restore-indices books --restore-prefix at{position}- --restore-before {typed}");
+            var run = await Lab.MustAsync(
+                $"RestoreData --restore-indices books --restore-prefix at{position}- --restore-before {timeText}");
 
             Assert.Contains($"from {expected["snapshot"]}", run.Output, StringComparison.Ordinal);
             Assert.Equal(counts[$"{expected["snapshot"]}"], await Lab.CountAsync($"at{position}-books"));
@@ -51,9 +52,10 @@ public sealed class RestoreTimeTests : LabScenario
         var arguments = new Page("docs/guides/restore.md#Restore as of a time").Take(command);
 
         Assert.Contains("lies in the future", (await Lab.RunAsync(arguments)).Output, StringComparison.Ordinal);
-        var early = await Lab.RunAsync([.. arguments[..^1], "2020-01-31T14:05Z"]);
+        var tooEarlyRun = await Lab.RunAsync([.. arguments[..^1], "2020-01-31T14:05Z"]);
         Assert.Contains(
-            "no snapshot in repository quorum finished before 2020-01-31 14:05:00 UTC. The oldest snapshot finished at", early.Output);
+            "no snapshot in repository quorum finished before 2020-01-31 14:05:00 UTC. The oldest snapshot finished at",
+            tooEarlyRun.Output);
 
         await Lab.AdvanceTimeAsync(TimeSpan.FromDays(70));
         await Lab.MustAsync(arguments);
@@ -86,9 +88,9 @@ public sealed class RestoreTimeTests : LabScenario
     [InlineData("14:05Z", false)]
     [InlineData("2027-02-31T14:05Z", false)]
     [FromNothing]
-    public void Time_AsPeopleTypeIt_NeedsItsZone(string typed, bool isValid)
+    public void Time_AsPeopleTypeIt_NeedsItsZone(string timeText, bool isValid)
     {
-        RestoreRequest Read() => RestoreRequest.Read(null, "books", null, null, null, typed, replaces: false);
+        RestoreRequest Read() => RestoreRequest.Read(null, "books", null, null, null, timeText, replaces: false);
 
         if (isValid) Assert.Equal("2027-01-31T14:05:00Z", Read().BeforeText);
         else Assert.Contains("with its zone", Assert.Throws<InputException>(Read).Message, StringComparison.Ordinal);

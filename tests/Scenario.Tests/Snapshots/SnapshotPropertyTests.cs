@@ -17,11 +17,11 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     private const int StepsADay = 48;
 
     /// <summary>Just before retention runs, a repository has 3 days of frequent snapshots, plus far fewer from other policies.</summary>
-    private const int MaxKept = (3 * StepsADay) + 100, MaxListed = 12;
+    private const int MaxKeptSnapshots = (3 * StepsADay) + 100, MaxListedSnapshots = 12;
 
     private static readonly string[] Repositories = [OwnRepository, Backup], Alarms = ["snapshot-age", "snapshot-late", "backup-late"];
 
-    private readonly HashSet<string> _partial = [];
+    private readonly HashSet<string> _partialSnapshots = [];
     private TimeSpan _greatestAge;
 
     private SimulatedNodes Nodes => Lab.World.Get<SimulatedNodes>();
@@ -75,7 +75,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     private async Task RunAsync(int days, int daysBetweenRolls, ulong? seed = null)
     {
         var random = new SeededRandom(seed ?? SampleSeed.Value);
-        Nodes.Model.ShardSnapshotFailed += (_, shard) => _partial.Add(shard.Snapshot.Uuid);
+        Nodes.Model.ShardSnapshotFailed += (_, shard) => _partialSnapshots.Add(shard.Snapshot.Uuid);
         await using var load = await BackgroundLoad.BeginAsync(Lab, random.NextUInt64());
 
         var rolls = 0;
@@ -101,7 +101,8 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
 
         var kept = string.Join(" and ", Repositories.Select(repository => $"{FullSnapshotsIn(repository).Count} in {repository}"));
         output.WriteLine($"[COUNT] {days} days of snapshots");
-        output.WriteLine($"{rolls} rolls, {_partial.Count} partial; the greatest age was {Durations.Text(_greatestAge)}; kept: {kept}");
+        output.WriteLine(
+            $"{rolls} rolls, {_partialSnapshots.Count} partial; the greatest age was {Durations.Text(_greatestAge)}; kept: {kept}");
     }
 
     /// <summary>Advances the clock to the second repository's next snapshot, at 10 or 40 minutes past the hour.</summary>
@@ -128,7 +129,8 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     {
         foreach (var repository in Repositories)
         {
-            var complete = FullSnapshotsIn(repository).Where(snapshot => snapshot.EndedAt is not null && !_partial.Contains(snapshot.Uuid));
+            var complete = FullSnapshotsIn(repository)
+                .Where(snapshot => snapshot.EndedAt is not null && !_partialSnapshots.Contains(snapshot.Uuid));
             var age = Nodes.Model.Now + lookAhead - complete.Max(snapshot => snapshot.StartedAt);
             _greatestAge = age > _greatestAge ? age : _greatestAge;
             Require(age < 2.5 * Interval, $"{repository} has no whole snapshot of the last {Durations.Text(age)}");
@@ -155,9 +157,11 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
         Nodes.MostSnapshotsRead = 0;
         await Lab.MustAsync("Smoke");
 
-        Require(Nodes.MostSnapshotsRead <= MaxListed, $"the smoke test has listed {Nodes.MostSnapshotsRead} snapshots at once");
+        Require(Nodes.MostSnapshotsRead <= MaxListedSnapshots, $"the smoke test has listed {Nodes.MostSnapshotsRead} snapshots at once");
         foreach (var repository in Repositories)
-            Require(FullSnapshotsIn(repository).Count <= MaxKept, $"{repository} keeps {FullSnapshotsIn(repository).Count} snapshots");
+            Require(
+                FullSnapshotsIn(repository).Count <= MaxKeptSnapshots,
+                $"{repository} keeps {FullSnapshotsIn(repository).Count} snapshots");
     }
 
     /// <summary>Returns the full-cluster snapshots, read directly from the simulator.</summary>

@@ -23,7 +23,7 @@ public sealed class SnapshotSettingsTests : LabScenario
         foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
         await Lab.AdvanceTimeAsync(Interval);
 
-        Assert.Contains("snapshots: the newest complete snapshot in repository quorum is ", Lab.Printed, StringComparison.Ordinal);
+        Assert.Contains("snapshots: the newest complete snapshot in repository quorum is ", Lab.Transcript, StringComparison.Ordinal);
         Assert.Equal(["quorum-frequent", "quorum-monthly", "quorum-nightly"], await Lab.PoliciesAsync());
 
         // A command on a workstation uses the deployed settings, even if the local checkout has different settings.
@@ -50,10 +50,10 @@ public sealed class SnapshotSettingsTests : LabScenario
         Lab.EditAsShownOn(page);
         foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
 
-        Assert.Contains("The policy of acme-backups needs the statements in artifacts/backup/bucket-policy.json.", Lab.Printed);
+        Assert.Contains("The policy of acme-backups needs the statements in artifacts/backup/bucket-policy.json.", Lab.Transcript);
         Assert.Contains("WritesOnlyItsOwnFolder", File.ReadAllText(Lab.PathOf("artifacts/backup/bucket-policy.json")));
-        Assert.Contains($"in {Backup}: books was restored from snapshot quorum-first-", Lab.Printed);
-        Assert.Contains($"snapshots: the newest complete snapshot in repository {Backup} is ", Lab.Printed);
+        Assert.Contains($"in {Backup}: books was restored from snapshot quorum-first-", Lab.Transcript);
+        Assert.Contains($"snapshots: the newest complete snapshot in repository {Backup} is ", Lab.Transcript);
         await Lab.MustAsync("RestoreData --restore-from backup --restore-indices books --restore-prefix saved-");
         Assert.Equal(Lab.BookCount, await Lab.CountAsync("saved-books"));
 

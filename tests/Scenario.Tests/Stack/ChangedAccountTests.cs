@@ -64,8 +64,8 @@ public sealed class ChangedAccountTests : CompanyScenario
 
         foreach (var command in (string[])["Plan", "ProvisionInfra"]) Assert.Contains(warning, await RunInWorkflowAsync(command));
 
-        const string replace = "RefreshInstances --slot-to-refresh es-a1";
-        foreach (var command in (string[])[$"{replace} --dry-run", replace])
+        const string refreshCommand = "RefreshInstances --slot-to-refresh es-a1";
+        foreach (var command in (string[])[$"{refreshCommand} --dry-run", refreshCommand])
         {
             var refused = await Lab.RunAsync(command);
             Assert.True(!refused.Succeeded && refused.Output.Contains(warning), refused.Output);
@@ -76,7 +76,7 @@ public sealed class ChangedAccountTests : CompanyScenario
         Lab.ConfigureRecovery("70mb");
         await RunInWorkflowAsync("Deploy");
         Inventory.Volumes.Single(volume => volume.Id == second).Tags.Remove("quorum:slot");
-        await Lab.MustAsync(replace);
+        await Lab.MustAsync(refreshCommand);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     public async Task SecondVolume_WhileNeitherIsAttached_IsNamedAndStopsNoUpdate()
     {
         var second = new VolumeByHand(Lab, "es-a1").Copy();
-        await Lab.SetZonesAvailableAsync(open: false, "a");
+        await Lab.SetZonesAvailableAsync(isAvailable: false, "a");
         Lab.World.Do(() => GroupInstances.Terminate(Lab.World, Inventory, Inventory.InstanceOf("es-a1")!));
 
         var run = await Lab.MustAsync("ProvisionInfra");

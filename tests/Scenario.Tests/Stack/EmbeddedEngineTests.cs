@@ -90,7 +90,7 @@ public sealed class EmbeddedEngineTests : LabScenario
         var notProvisionedError = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
         Assert.Equal("./build.sh ProvisionInfra", notProvisionedError.WayOut);
 
-        await Lab.SetZonesAvailableAsync(open: false, "c");
+        await Lab.SetZonesAvailableAsync(isAvailable: false, "c");
         var (outcome, outputs, _) = await RunAsync();
         Assert.Equal(StageResult.Changed, outcome.Result);
         Assert.Equal(["es-a1", "es-a2", "es-b1", "es-b2", "es-c1", "es-c2"], outputs.Slots.Select(slot => slot.Name));
@@ -100,7 +100,7 @@ public sealed class EmbeddedEngineTests : LabScenario
         Assert.Contains(outcome.Facts, fact => fact is ("kept on record only", not "0"));
 
         // Reading the outputs changes nothing, so the instances stay missing until ProvisionInfra runs.
-        await Lab.SetZonesAvailableAsync(open: true, "c");
+        await Lab.SetZonesAvailableAsync(isAvailable: true, "c");
         var missingInstanceError = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
         Assert.Contains("has no instance of es-c1", missingInstanceError.Message);
         await RunAsync();

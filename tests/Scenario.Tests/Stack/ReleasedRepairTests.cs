@@ -32,11 +32,11 @@ public sealed class ReleasedRepairTests : CompanyScenario
     {
         Set("kmsKey", "own");
         await Lab.MustAsync("ProvisionInfra");
-        ChangeOutsideStack(LiveResource("key"), inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
+        ChangeOutsideStack(LiveResource("key"), inputs => inputs[LookupArea.KeyStateInput] = "PendingDeletion");
         SaveLegacyRefreshedState(omittedResource: "key");
 
         Assert.Contains("aws kms cancel-key-deletion", (await Lab.RunAsync("ProvisionInfra")).Output);
-        ChangeOutsideStack(LiveResource("key"), inputs => inputs.Remove(LookupArea.KeyState));
+        ChangeOutsideStack(LiveResource("key"), inputs => inputs.Remove(LookupArea.KeyStateInput));
         var advice = PrintedAdvice.First((await Lab.RunAsync("ProvisionInfra --dry-run")).Output)!;
 
         Assert.Contains("key: adopted", (await Lab.MustAsync(advice.Commands[0])).Output);

@@ -16,7 +16,8 @@ namespace Quorum.Scenarios.Stack;
 /// </summary>
 public sealed class SpotTests : CompanyScenario
 {
-    private const string FallbackTypesOption = "fallbackInstanceTypes", Switch = "UpdateAutoScalingGroup", Terminate = "TerminateInstances";
+    private const string FallbackTypesOption = "fallbackInstanceTypes", UpdateGroup = "UpdateAutoScalingGroup",
+        Terminate = "TerminateInstances";
 
     private Inventory Inventory => Lab.World.Get<Inventory>();
 
@@ -78,16 +79,16 @@ public sealed class SpotTests : CompanyScenario
         var runner = new Runner();
         await runner.RunAsync(async () => Assert.Contains("none lost", await RunInWorkflowAsync("Deploy")));
 
-        var steps = runner.Writes.Where(write => write.StopsANode || write.Name is Switch or Terminate).Select(write => write.Name);
-        Assert.Matches($"^(UpdateService es-.1,{Switch},{Terminate},?){{3}}$", string.Join(',', steps));
+        var steps = runner.Writes.Where(write => write.StopsANode || write.Name is UpdateGroup or Terminate).Select(write => write.Name);
+        Assert.Matches($"^(UpdateService es-.1,{UpdateGroup},{Terminate},?){{3}}$", string.Join(',', steps));
         Assert.Empty(SpotSlots);
         Assert.DoesNotContain("Spot", await RunInWorkflowAsync("Status"));
         Assert.Contains("nothing to change", await AssertNoNodeStopsAsync("ProvisionInfra --dry-run"));
     }
 
     [Theory]
-    [InlineData(Switch, "Deploy")]
-    [InlineData(Switch, "StartSlots")]
+    [InlineData(UpdateGroup, "Deploy")]
+    [InlineData(UpdateGroup, "StartSlots")]
     [InlineData(Terminate, "Deploy")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roll_KilledAfterAGroupWasSwitched_NeverStartsTheSlotOnItsSpotInstance(string lastCall, string nextCommand)
@@ -194,7 +195,7 @@ public sealed class SpotTests : CompanyScenario
         var groups = lab.World.Get<ResourceStore>().Graph.OfType(ResourceTypes.Group).Where(group => group.Slot.Length > 0);
         foreach (var group in groups.ToList())
         {
-            group.Inputs["mixedInstancesPolicy"]!["instancesDistribution"]!.AsObject().Remove(GraphResource.ShareInput);
+            group.Inputs["mixedInstancesPolicy"]!["instancesDistribution"]!.AsObject().Remove(GraphResource.OnDemandShareInput);
             lab.World.Do(() => lab.World.Get<Provider>().Put(group));
         }
     }

@@ -10,8 +10,8 @@ namespace Quorum.Scenarios.Stack;
 internal enum SecondFault { OthersTag, KeyIsScheduledForDeletion, RefreshFails, RepairIsKilled }
 
 /// <param name="IsNameTaken">True if another team uses the name of the resource at which the first run failed.</param>
-/// <param name="KilledAt">The index of the write at which the repair run is killed.</param>
-internal sealed record FaultPair(StackPoint First, SecondFault Second, bool IsNameTaken, int KilledAt = 0);
+/// <param name="KilledAtWrite">The index of the write at which the repair run is killed.</param>
+internal sealed record FaultPair(FaultPoint First, SecondFault Second, bool IsNameTaken, int KilledAtWrite = 0);
 
 // Even after two faults, the change must finish, and other teams' resources must stay unchanged.
 internal sealed partial class StackCase
@@ -47,13 +47,13 @@ internal sealed partial class StackCase
     {
         var nextCommand = await InjectFaultAsync(pair.First) ?? change.Command;
         var tagged = pair.Second == SecondFault.OthersTag ? SetTagEverywhere("daily") : [];
-        var foreign = pair.IsNameTaken ? CreateNameConflict(_applied[pair.First.Resource]) : null;
+        var foreign = pair.IsNameTaken ? CreateNameConflict(_appliedResources[pair.First.Resource]) : null;
         var originalInputs = $"{foreign?.Inputs}";
         await (pair.Second switch
         {
             SecondFault.KeyIsScheduledForDeletion => ScheduleAndCancelKeyDeletionAsync(nextCommand),
             SecondFault.RefreshFails => FailTheRefreshAsync(nextCommand, pair.First.Resource),
-            SecondFault.RepairIsKilled => KillTheRepairAsync(nextCommand, pair.KilledAt),
+            SecondFault.RepairIsKilled => KillTheRepairAsync(nextCommand, pair.KilledAtWrite),
             _ => Task.CompletedTask,
         });
         plantedBug?.Invoke();
@@ -78,10 +78,10 @@ internal sealed partial class StackCase
 
     // Launch templates and Auto Scaling groups are excluded. The embedded AWS lists them only with their instances, and the other team has
     // no instances in this test.
-    private bool CanHaveNameConflict(StackPoint point) =>
+    private bool CanHaveNameConflict(FaultPoint point) =>
         point.Fault is CallFault.Refused or CallFault.DeadBefore
         && change.Command == "ProvisionInfra"
-        && _applied[point.Resource] is { Type: not (ResourceTypes.LaunchTemplate or ResourceTypes.Group) } resource
+        && _appliedResources[point.Resource] is { Type: not (ResourceTypes.LaunchTemplate or ResourceTypes.Group) } resource
         && ResourceTypes.UniqueNameInputs.ContainsKey(resource.Type);
 
     /// <summary>
@@ -113,10 +113,10 @@ internal sealed partial class StackCase
         if (!Account.Graph.OfType(ResourceTypes.Volume).Any()) return;
 
         var key = Account.Graph.OfType(ResourceTypes.Key).Single();
-        key.Inputs[LookupArea.KeyState] = "PendingDeletion";
+        key.Inputs[LookupArea.KeyStateInput] = "PendingDeletion";
         var run = await RunAsync(command);
         Require(!run.Succeeded && run.Output.Contains("cancel-key-deletion"), $"the key's rescue is not advised: {run.Output}");
-        key.Inputs.Remove(LookupArea.KeyState);
+        key.Inputs.Remove(LookupArea.KeyStateInput);
     }
 
     private async Task FailTheRefreshAsync(string command, string resource)

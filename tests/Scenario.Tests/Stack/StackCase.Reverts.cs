@@ -15,7 +15,7 @@ internal sealed partial class StackCase
     public List<string> NewTypes { get; } = [];
 
     /// <summary>The faults at the calls that replace a volume.</summary>
-    public List<StackPoint> VolumePoints => Points.FindAll(point => _applied[point.Resource].Type == ResourceTypes.Volume);
+    public List<FaultPoint> VolumePoints => Points.FindAll(point => _appliedResources[point.Resource].Type == ResourceTypes.Volume);
 
     /// <summary>Denies every action on a type for good. The change must fail, and both its revert and Destroy must work.</summary>
     public async Task CheckDeniedTypeAsync(string type)
@@ -33,7 +33,7 @@ internal sealed partial class StackCase
     }
 
     /// <summary>Breaks a replacement of volumes. After the revert, each slot must have its old volume, and no other.</summary>
-    public async Task RevertReplacementAsync(StackPoint point)
+    public async Task RevertReplacementAsync(FaultPoint point)
     {
         await lab.RestoreAsync(start);
         var before = VolumeIds();
@@ -51,7 +51,7 @@ internal sealed partial class StackCase
         List<string> VolumeIds() => [.. lab.World.Get<Inventory>().Volumes.Select(volume => volume.Id).Order()];
     }
 
-    private async Task<string?> LoseCreateResponseAsync(StackPoint point)
+    private async Task<string?> LoseCreateResponseAsync(FaultPoint point)
     {
         Provider.LostCreateResponses.Add(point.Resource);
         return (await RunAsync(change.Command)).Output;

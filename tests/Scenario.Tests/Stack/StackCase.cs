@@ -16,7 +16,7 @@ namespace Quorum.Scenarios.Stack;
 internal enum CallFault { Refused, DeadBefore, DeadAfter, Unanswered }
 
 /// <param name="WriteIndex">The index of the resource's API call among all writes of the command.</param>
-internal sealed record StackPoint(string Resource, int WriteIndex, CallFault Fault);
+internal sealed record FaultPoint(string Resource, int WriteIndex, CallFault Fault);
 
 /// <summary>
 /// Checks that a stack change can be finished after a failed call, a killed run or a lost response at any resource. The first suggested
@@ -25,14 +25,14 @@ internal sealed record StackPoint(string Resource, int WriteIndex, CallFault Fau
 /// </summary>
 internal sealed partial class StackCase(Lab lab, StackChange change, SavedState start)
 {
-    private static readonly string[] HoldData =
+    private static readonly string[] TypesHoldingData =
         [ResourceTypes.Bucket, ResourceTypes.Key, ResourceTypes.LogGroup, ResourceTypes.Volume, ResourceTypes.Zone];
 
-    private List<string> _end = [];
-    private Dictionary<string, LocalCloud.Apply.GraphResource> _applied = [];
+    private List<string> _expectedFacts = [];
+    private Dictionary<string, LocalCloud.Apply.GraphResource> _appliedResources = [];
     private SavedState? _stateAfterChange;
 
-    public List<StackPoint> Points { get; } = [];
+    public List<FaultPoint> Points { get; } = [];
 
     /// <summary>The resources that the account has when the change is done.</summary>
     public List<string> ExpectedResources { get; } = [];
@@ -52,12 +52,14 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         var typesBefore = testCase.Account.Graph.Resources.Select(resource => resource.Type).ToList();
         var runner = new Runner();
         await runner.RunAsync(() => change.AlwaysFails ? testCase.RunAsync(change.Command) : testCase.MustAsync(change.Command));
-        testCase._applied = testCase.Account.Graph.Resources.DistinctBy(resource => resource.Name).ToDictionary(resource => resource.Name);
-        testCase.NewTypes.AddRange(testCase._applied.Values.Select(resource => resource.Type).Except(typesBefore));
+        testCase._appliedResources = testCase.Account.Graph.Resources
+            .DistinctBy(resource => resource.Name)
+            .ToDictionary(resource => resource.Name);
+        testCase.NewTypes.AddRange(testCase._appliedResources.Values.Select(resource => resource.Type).Except(typesBefore));
         if (change.AlwaysFails) await testCase.RetryWithAdviceAsync(change.AbandonCommand!(lab));
         else if (change.AbandonCommand is not null) await testCase.MustAsync(change.AbandonCommand(lab));
 
-        testCase._end = await testCase.FactsAsync();
+        testCase._expectedFacts = await testCase.FactsAsync();
         testCase.ExpectedResources.AddRange(
             testCase.Account.Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name));
 
@@ -68,13 +70,13 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
             from write in runner.Writes.Index()
             where write.Item.Resource is not null
             from fault in Enum.GetValues<CallFault>()
-            select new StackPoint(write.Item.Resource!, write.Index, fault));
+            select new FaultPoint(write.Item.Resource!, write.Index, fault));
         testCase._stateAfterChange = await lab.SaveAsync();
         return testCase;
     }
 
     /// <param name="plantedBug">Corrupts the state after the fault, to prove that the test can fail.</param>
-    public async Task CheckAsync(StackPoint point, Action? plantedBug = null)
+    public async Task CheckAsync(FaultPoint point, Action? plantedBug = null)
     {
         var nextCommand = await InjectFaultAsync(point);
         plantedBug?.Invoke();
@@ -84,7 +86,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     }
 
     /// <returns>The command that a user runs next, or null if the change finished despite the fault.</returns>
-    private async Task<string?> InjectFaultAsync(StackPoint point)
+    private async Task<string?> InjectFaultAsync(FaultPoint point)
     {
         await lab.RestoreAsync(start);
         var output = await (point.Fault switch
@@ -135,7 +137,8 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         {
             Require(output.Contains($"{name}: is gone"), $"it is not named as gone: {output}");
             Require(
-                Regex.IsMatch(output, "warning: .* (is|are) (lost|deleted)") == HoldData.Contains(resource.Type), $"its loss: {output}");
+                Regex.IsMatch(output, "warning: .* (is|are) (lost|deleted)") == TypesHoldingData.Contains(resource.Type),
+                $"its loss: {output}");
         }
 
         if (!run.Succeeded)
@@ -151,14 +154,17 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
 
     private async Task RequireFinalStateAsync()
     {
-        var end = await FactsAsync();
+        var actualFacts = await FactsAsync();
         string[] differences =
-            [.. end.Except(_end).Select(fact => $"too much: {fact}"), .. _end.Except(end).Select(fact => $"missing: {fact}")];
+        [
+            .. actualFacts.Except(_expectedFacts).Select(fact => $"too much: {fact}"),
+            .. _expectedFacts.Except(actualFacts).Select(fact => $"missing: {fact}")
+        ];
         Require(differences is [], string.Join('\n', differences));
     }
 
     /// <returns>The command's output, or null if the command succeeded despite the lost response.</returns>
-    private async Task<string?> LoseTheResponseAsync(StackPoint point)
+    private async Task<string?> LoseTheResponseAsync(FaultPoint point)
     {
         LabRun run = null!;
         lab.World.Do(() => lab.World.Get<Provider>().LostResponses.Add(point.Resource));
@@ -168,7 +174,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         return run.Succeeded ? null : run.Output;
     }
 
-    private async Task<string?> RefuseAsync(StackPoint point)
+    private async Task<string?> RefuseAsync(FaultPoint point)
     {
         LabRun run = null!;
         await new Runner().RunAsync(async () => run = await lab.WhileRefusingAsync(point.Resource, () => RunAsync(change.Command)));
@@ -176,7 +182,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         return run.Output;
     }
 
-    private async Task<string?> KillRunnerAsync(StackPoint point)
+    private async Task<string?> KillRunnerAsync(FaultPoint point)
     {
         var runner = new Runner(point.WriteIndex, lastWriteArrives: point.Fault == CallFault.DeadAfter);
         await runner.RunAsync(() => RunAsync(change.Command));
@@ -198,8 +204,9 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
 
     private void RequirePrivateBucket()
     {
-        var guards = Account.Graph.Resources.Count(resource => resource.Name is "snapshot-bucket-closed" or "snapshot-bucket-policy");
-        Require(guards == 2 || !File.Exists(StackChange.SnapshotFileOf(lab)), "a bucket with a snapshot is open");
+        var protectionCount = Account.Graph.Resources
+            .Count(resource => resource.Name is "snapshot-bucket-closed" or "snapshot-bucket-policy");
+        Require(protectionCount == 2 || !File.Exists(StackChange.SnapshotFileOf(lab)), "a bucket with a snapshot is open");
     }
 
     private async Task MustAsync(string command)

@@ -38,7 +38,7 @@ public abstract partial class StackFailureScenarios
 
         var run = await Lab.MustAsync($"{Provision} --infra-options refresh={refresh}");
 
-        Assert.NotNull((await ResourceAsync("es-a1-data"))["Inputs"]!["tags"]![Provider.ToolsTag]);
+        Assert.NotNull((await ResourceAsync("es-a1-data"))["Inputs"]!["tags"]![Provider.CompanyToolTag]);
         Assert.Contains("tags added by others: kept", run.Output);
         Assert.DoesNotMatch(@"\d (updated|changed)", run.Output);
     }
@@ -49,7 +49,7 @@ public abstract partial class StackFailureScenarios
         using var engine = await BeginAsync();
         await Lab.MustAsync(ProvisionWithOwnKey);
         await ChangeByHandAsync("es-a1-data", inputs => inputs["tags"]!["Backup"] = "daily");
-        await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
+        await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyStateInput] = "PendingDeletion");
 
         await FailsAsync($"{ProvisionWithOwnKey} --dry-run", "aws kms cancel-key-deletion");
         await FailsAsync(ProvisionWithOwnKey, "aws kms cancel-key-deletion");

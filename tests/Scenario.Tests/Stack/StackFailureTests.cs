@@ -141,7 +141,7 @@ public abstract partial class StackFailureScenarios : LabScenario
         using var engine = await BeginAsync();
         await Lab.WhileRefusingAsync("es-c1-data", () => FailsAsync(command, "LimitExceeded"));
         var enabledKey = await ResourceAsync("key");
-        await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
+        await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyStateInput] = "PendingDeletion");
 
         await FailsAsync(command, "aws kms cancel-key-deletion");
         await SendAsync("update", enabledKey);
@@ -354,7 +354,7 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
     public async Task Status_BeforeAnyInstanceExists_GivesTheReasonOfAws()
     {
         using var aws = await BeginAsync();
-        await Lab.SetZonesAvailableAsync(open: false, "abc");
+        await Lab.SetZonesAvailableAsync(isAvailable: false, "abc");
         await Lab.MustAsync(Provision);
 
         Assert.Contains("capacity", (await FailsAsync("Status", "No slot of cluster quorum-test has an instance")).Output);

@@ -154,7 +154,7 @@ public sealed class StackPropertyTests
         {
             if (await Record.ExceptionAsync(() => run(testCase, point)) is not { } failure) continue;
 
-            var details = failures.Count < MaxFailuresShown ? $"{failure}\n{lab.Printed}" : failure.Message.Split('\n')[0];
+            var details = failures.Count < MaxFailuresShown ? $"{failure}\n{lab.Transcript}" : failure.Message.Split('\n')[0];
             failures.Add($"{point}: {details}");
         }
 

@@ -14,20 +14,20 @@ namespace Quorum.Scenarios.Stack;
 public sealed class WrongStackTests : LabScenario
 {
     /// <summary>Targets that affect only the local machine and the checkout.</summary>
-    private static readonly string[] WithoutACluster =
+    private static readonly string[] LocalOnlyTargets =
         ["BuildImage", "Docs", "LocalDown", "LocalUp", "NextPatch", "PinAmi", "PinBaseImage", "Update"];
 
     /// <summary>Targets whose dry run does not query AWS, and therefore needs no credentials.</summary>
-    private static readonly string[] WithAnOfflineDryRun =
+    private static readonly string[] OfflineDryRunTargets =
         ["Application", "Connect", "Drill", "Kibana", "Monitoring", "Reader", "RestoreDrill", "Shipper", "Snapshot", "TestAlarm"];
 
     private static IEnumerable<string> Commands =>
         from type in typeof(QuorumBuild).GetInterfaces().Append(typeof(QuorumBuild))
         from target in type.GetProperties()
-        where target.PropertyType.Name == "Target" && !WithoutACluster.Contains(target.Name)
+        where target.PropertyType.Name == "Target" && !LocalOnlyTargets.Contains(target.Name)
         let command = Situations.All.FirstOrDefault(situation => situation.Command.Split(' ')[0] == target.Name)?.Command ?? target.Name
         from suffix in (string[])["", " --dry-run"]
-        where suffix == "" || !WithAnOfflineDryRun.Contains(target.Name)
+        where suffix == "" || !OfflineDryRunTargets.Contains(target.Name)
         select command + suffix;
 
     [Theory]

@@ -47,7 +47,7 @@ internal static class StubMain
                     SendInput(channel);
                     break;
                 case StubRequest.CountInterrupts:
-                    handler ??= PosixSignalRegistration.Create(PosixSignal.SIGINT, Count);
+                    handler ??= PosixSignalRegistration.Create(PosixSignal.SIGINT, CountInterrupt);
                     channel.Write($"{Volatile.Read(ref interrupts)}");
                     break;
                 case StubRequest.Exit:
@@ -56,7 +56,7 @@ internal static class StubMain
             }
         }
 
-        void Count(PosixSignalContext signal)
+        void CountInterrupt(PosixSignalContext signal)
         {
             signal.Cancel = true;
             Interlocked.Increment(ref interrupts);

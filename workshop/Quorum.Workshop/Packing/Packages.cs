@@ -43,7 +43,7 @@ internal sealed class Packages(string root)
             {
                 var file = Path.Combine(scratch, "template", path);
                 Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-                await File.WriteAllTextAsync(file, text.Replace(Template.Version, version, StringComparison.Ordinal));
+                await File.WriteAllTextAsync(file, text.Replace(Template.VersionPlaceholder, version, StringComparison.Ordinal));
             }
 
             // Skip the API compatibility check for a new major version, which may break the API, and for a build with stand-in packages,

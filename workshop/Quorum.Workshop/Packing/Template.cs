@@ -10,7 +10,7 @@ namespace Quorum.Workshop.Packing;
 internal static partial class Template
 {
     /// <summary>The version placeholder, which is replaced during packing. <c>dotnet new</c> replaces <c>{{name}}</c> later.</summary>
-    public const string Version = "{{version}}";
+    public const string VersionPlaceholder = "{{version}}";
 
     /// <summary>
     /// The newest Elasticsearch release that has no known problem in <c>images/known-versions.json</c>. A test verifies this.
@@ -72,7 +72,8 @@ internal static partial class Template
         source ??= WorkflowSource.Of(root);
         var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var path in CopiedUnchanged) files[path] = Read(path);
-        foreach (var path in Profiles) files[path] = AccountValuesPattern().Replace(OurName().Replace(Read(path), "{{name}}"), "");
+        foreach (var path in Profiles)
+            files[path] = AccountValuesPattern().Replace(QuorumNamePattern().Replace(Read(path), "{{name}}"), "");
         foreach (var path in Profiles) files[path] = EsVersionPattern().Replace(files[path], InitialEsVersion);
         files[BaseLockPath] = InitialBaseLock(Read(BaseLockPath));
         foreach (var (profile, key, value) in SettingsForNewClusters) Change(profile, parameters => parameters[key] = value);
@@ -136,7 +137,7 @@ internal static partial class Template
     private static partial Regex EsVersionPattern();
 
     [GeneratedRegex("""(?<="(ClusterName|RepositoryName)": *")[^"]+(?=[-/])""")]
-    private static partial Regex OurName();
+    private static partial Regex QuorumNamePattern();
 
     // Quorum's repository deploys its own cluster. A team's repository must not inherit that cluster's AWS account or Pulumi state.
     [GeneratedRegex("""(?<="(DeployAccount|InfraOptions)": *")(?!0{12})[^"]+|(?<="InfraOptions": *\{)[^}]+""")]

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 namespace Quorum.Workshop.Testing;
 
 /// <summary>The end-to-end tests that <c>--trials</c> selects.</summary>
-internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
+internal sealed partial class EndToEndChoice(string? selection, bool isSimulated)
 {
     public const string Variable = "QUORUM_NAMED_TRIALS";
 
@@ -25,7 +25,11 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
     private static readonly string[] TestImageOnlyPrefixes = ["laptop", "recorded-"];
 
     private readonly string[] _names =
-        [.. (given ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).SelectMany(Expand).Distinct()];
+    [
+        .. (selection ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .SelectMany(Expand)
+            .Distinct()
+    ];
 
     public bool HasTestImages { get; init; }
 

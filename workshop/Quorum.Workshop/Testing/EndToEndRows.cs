@@ -18,7 +18,7 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> log)
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     private readonly OrderedDictionary<string, Row> _rows = [];
-    private int _chosen, _finishedCount;
+    private int _chosenCount, _finishedCount;
 
     public string Counts => $"containers: {Count(Passed)} held, {Count(Failed)} broken, {Count(NotRun)} not run";
 
@@ -31,8 +31,8 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> log)
             _rows.Add(test.EndToEndName!, new(test.EndToEndName!, description, NotRun, 0, skipReason ?? "the run ended before it"));
         }
 
-        _chosen = requested.Count(test => choice.SkipReason(test) is null);
-        log($"running {Durations.Count(_chosen, "end-to-end test")}");
+        _chosenCount = requested.Count(test => choice.SkipReason(test) is null);
+        log($"running {Durations.Count(_chosenCount, "end-to-end test")}");
         Write();
     }
 
@@ -53,7 +53,7 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> log)
             row = reported with { Name = name, Promise = row.Promise, Verdict = verdict };
 
         _rows[name] = row with { Seconds = Math.Round(row.Seconds, 1) };
-        log($"{++_finishedCount} of {_chosen}, {name}: {Label(verdict)} after {result.Seconds:0} s. {row.Saw.Split('\n')[0]}".Trim());
+        log($"{++_finishedCount} of {_chosenCount}, {name}: {Label(verdict)} after {result.Seconds:0} s. {row.Saw.Split('\n')[0]}".Trim());
         Write();
     }
 

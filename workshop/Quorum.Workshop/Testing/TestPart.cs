@@ -15,14 +15,14 @@ internal sealed record TestPart(int Number, int Count)
     /// Whether this is <c>share</c>, the part that CI runs. It also includes the whole tier EveryCommit, and at least one other test from
     /// each namespace.
     /// </summary>
-    public bool IsAShare { get; private init; }
+    public bool IsCiSample { get; private init; }
 
     /// <param name="text">A part such as <c>2/5</c>, <c>share</c> for the part that CI runs, or null for all tests.</param>
     /// <exception cref="InputException">The text is not a valid part.</exception>
     public static TestPart Parse(string? text)
     {
         if (text is null) return Whole;
-        if (text == "share") return new(1, CiPartCount) { IsAShare = true };
+        if (text == "share") return new(1, CiPartCount) { IsCiSample = true };
 
         var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();
         if (numbers is [> 0 and var part, <= MaxParts and var count] && part <= count) return new(part, count);
@@ -33,7 +33,7 @@ internal sealed record TestPart(int Number, int Count)
     /// <summary>Returns the tests of this part. The split depends only on names and weights, so it is the same on every machine.</summary>
     public List<T> Of<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
     {
-        var selected = items.Where(item => IsAShare && testOf(item).IsOfEveryCommit).ToHashSet();
+        var selected = items.Where(item => IsCiSample && testOf(item).IsOfEveryCommit).ToHashSet();
         var itemsToSplit = items.Except(selected).ToList();
 
         // Keep tests that share a fixture in the same part, so that the fixture is created only once.
@@ -50,8 +50,9 @@ internal sealed record TestPart(int Number, int Count)
             if (lightest + 1 == Number) selected.UnionWith(group.Items);
         }
 
-        var untouched = itemsToSplit.GroupBy(item => testOf(item).Namespace).Where(tests => IsAShare && !selected.Overlaps(tests));
-        foreach (var tests in untouched)
+        var uncoveredNamespaces = itemsToSplit.GroupBy(item => testOf(item).Namespace)
+            .Where(tests => IsCiSample && !selected.Overlaps(tests));
+        foreach (var tests in uncoveredNamespaces)
             selected.Add(tests.OrderBy(item => testOf(item).DisplayName, StringComparer.Ordinal).MinBy(item => testOf(item).Weight)!);
 
         return [.. items.Where(selected.Contains)];

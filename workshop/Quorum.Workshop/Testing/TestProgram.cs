@@ -26,7 +26,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     public async Task<List<TestCase>> ListAsync(CancellationToken cancellation)
     {
         var lines = new List<string>();
-        await ExecuteAsync(["-noColor", "-preEnumerateTheories", "-list", "full/json"], lines.Add, yields: false, cancellation);
+        await ExecuteAsync(["-noColor", "-preEnumerateTheories", "-list", "full/json"], lines.Add, isLowPriority: false, cancellation);
         var listing = lines.Find(line => line.StartsWith("[{", StringComparison.Ordinal))
             ?? throw new StageException($"{project} lists no test: {string.Join('\n', lines)}", $"dotnet {Program} -list tests");
         return [.. JsonSerializer.Deserialize<List<TestCase>>(listing)!.DistinctBy(test => test.ID)];
@@ -46,7 +46,8 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         var log = new List<string>();
         var hasFailed = false;
         // The interruption property test has no real-time deadlines, so it runs at a lower CPU priority than the other tests.
-        var exit = await ExecuteAsync(["@@", $"{basePath}.rsp"], Read, yields: tests.All(test => test.IsInterruptionTest), cancellation);
+        var exit = await ExecuteAsync(
+            ["@@", $"{basePath}.rsp"], Read, isLowPriority: tests.All(test => test.IsInterruptionTest), cancellation);
 
         var missing = reader.MissingResults.ToList();
         if (exit != 0 && (!hasFailed || missing.Count > 0))
@@ -68,9 +69,9 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         }
     }
 
-    private async Task<int> ExecuteAsync(string[] arguments, Action<string> onLine, bool yields, CancellationToken cancellation)
+    private async Task<int> ExecuteAsync(string[] arguments, Action<string> onLine, bool isLowPriority, CancellationToken cancellation)
     {
-        var start = yields && OperatingSystem.IsLinux()
+        var start = isLowPriority && OperatingSystem.IsLinux()
             ? DotNet.StartInfoOf("setsid", root, ["sh", "-c", LowPriorityScript, "sh", "dotnet", Program, .. arguments])
             : DotNet.StartInfoOf("dotnet", root, [Program, .. arguments]);
         foreach (var (name, value) in variables) start.Environment[name] = value;

@@ -45,7 +45,7 @@ internal sealed class TestRun(string root, string label, Action<string> log)
     public Action<TestResult>? OnResult { get; init; }
 
     /// <summary>How many tests have a result so far.</summary>
-    public int Done => _results.Select(result => result.Case).OfType<TestCase>().Distinct().Count();
+    public int FinishedCount => _results.Select(result => result.Case).OfType<TestCase>().Distinct().Count();
 
     /// <summary>Compiles the tests, and lists them.</summary>
     /// <exception cref="StageException">The tests do not compile, or a test is not in exactly one tier.</exception>

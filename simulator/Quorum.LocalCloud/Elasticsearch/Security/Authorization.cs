@@ -37,8 +37,8 @@ internal static class Authorization
         if (deniedIndices.Length == 0 && caller.May(action)) return;
 
         RequireKnownPrivileges(caller);
-        var kind = Privileges.IsOfCluster(action) ? "cluster" : "index";
-        var grantingPrivileges = string.Join(",", Privileges.Granting(action));
+        var kind = Privileges.IsClusterAction(action) ? "cluster" : "index";
+        var grantingPrivileges = string.Join(",", Privileges.NamesGranting(action));
         throw AuthorizationError(
             caller, action, $"{DescribeIndices(deniedIndices)}, this action is granted by the {kind} privileges [{grantingPrivileges}]");
     }
@@ -66,7 +66,7 @@ internal static class Authorization
 
     private static void Check(Caller caller, RestCall call, Route route, string action)
     {
-        if (Privileges.IsOfCluster(action) || (CompositeActions.Contains(action) && caller.May(action))) Require(caller, action);
+        if (Privileges.IsClusterAction(action) || (CompositeActions.Contains(action) && caller.May(action))) Require(caller, action);
         else if (SingleIndexActions.Contains(action)) RequireOnSingleIndex(caller, action, call["index"]!);
         // Only explicitly named indices are checked, because a wildcard expands only to indices that the caller may access.
         else Require(caller, action, [.. new IndexExpression(call, route).ExplicitNames]);

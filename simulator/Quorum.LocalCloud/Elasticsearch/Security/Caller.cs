@@ -14,7 +14,7 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     internal Caller? LimitedBy { get; init; }
 
     /// <summary>The authenticated user who is impersonating this caller, or null if the request does not use run-as.</summary>
-    internal string? RunBy { get; init; }
+    internal string? Impersonator { get; init; }
 
     /// <summary>The text that identifies the caller in an authorization error.</summary>
     internal string Description
@@ -23,7 +23,7 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
         {
             if (Key is not null) return $"API key id [{Key.Id}] of user [{Name}]";
 
-            var user = RunBy is null ? $"user [{Name}]" : $"user [{RunBy}] run as [{Name}]";
+            var user = Impersonator is null ? $"user [{Name}]" : $"user [{Impersonator}] run as [{Name}]";
             return $"{user} with effective roles [{string.Join(",", Roles.Order(StringComparer.Ordinal))}]";
         }
     }
@@ -60,23 +60,25 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     private bool HasLegacyMappingPrivilege(string? index)
     {
         var isOfStream = index is not null && Rest.StreamOf(index) is not null;
-        return !isOfStream && On(index).Intersect(["create_doc", "create", "index", "write"]).Any();
+        return !isOfStream && PrivilegesOn(index).Intersect(["create_doc", "create", "index", "write"]).Any();
     }
 
     private bool RolesGrant(string action, string? index)
     {
         if (action is Privileges.AddFields or "indices:admin/mapping/put" && HasLegacyMappingPrivilege(index)) return true;
 
-        var privileges = Privileges.IsOfCluster(action) ? Rights.SelectMany(role => role.Cluster) : On(index);
+        var privileges = Privileges.IsClusterAction(action) ? Rights.SelectMany(role => role.Cluster) : PrivilegesOn(index);
         return privileges.Any(privilege => Privileges.Grants(privilege, action));
     }
 
     /// <summary>Returns the caller's privileges on the index. If the index is null, returns all of the caller's index privileges.</summary>
-    private IEnumerable<string> On(string? index) =>
-        Rights.SelectMany(role => role.Indices).Where(rights => index is null || Reach(rights, index)).SelectMany(each => each.Privileges);
+    private IEnumerable<string> PrivilegesOn(string? index) =>
+        Rights.SelectMany(role => role.Indices)
+            .Where(rights => index is null || AppliesTo(rights, index))
+            .SelectMany(each => each.Privileges);
 
     /// <summary>Returns whether the privileges apply to the index. Privileges on a data stream also apply to its backing indices.</summary>
-    private static bool Reach(StoredIndexRights rights, string index)
+    private static bool AppliesTo(StoredIndexRights rights, string index)
     {
         if (!rights.AllowRestrictedIndices && RestrictedIndices.Contains(index)) return false;
 

@@ -13,16 +13,17 @@ public static class Privileges
     public const string AddFields = "indices:admin/mapping/auto_put";
 
     private const string Security = "cluster:admin/xpack/security";
-    private const string SeesTemplates = "indices:admin/template/get indices:admin/index_template/get cluster:admin/component_template/get";
-    private const string SeesSnapshots = "cluster:admin/snapshot/status* cluster:admin/snapshot/get cluster:admin/repository/get";
+    private const string TemplateReadActions =
+        "indices:admin/template/get indices:admin/index_template/get cluster:admin/component_template/get";
+    private const string SnapshotReadActions = "cluster:admin/snapshot/status* cluster:admin/snapshot/get cluster:admin/repository/get";
     private const string Bulk = "indices:data/write/bulk*";
     private const string Templates = "indices:admin/template/* indices:admin/index_template/*";
 
     // Each privilege has a list of action patterns. Patterns after the word "but" are exclusions.
     private static readonly (string Name, string Actions)[] Known =
     [
-        ("monitor_snapshot", SeesSnapshots),
-        ("create_snapshot", $"cluster:admin/snapshot/create {SeesSnapshots}"),
+        ("monitor_snapshot", SnapshotReadActions),
+        ("create_snapshot", $"cluster:admin/snapshot/create {SnapshotReadActions}"),
         ("read_ilm", "cluster:admin/ilm/get cluster:admin/ilm/operation_mode/get"),
         ("manage_ilm", "cluster:admin/ilm/* indices:admin/ilm/*"),
         ("manage_index_templates", $"cluster:admin/component_template/* {Templates}"),
@@ -55,7 +56,7 @@ public static class Privileges
         ("cross_cluster_search", "cluster:monitor/xpack/info"),
         ("cross_cluster_replication", "cluster:monitor/state cluster:monitor/xpack/info indices:monitor/stats*"),
         ("maintenance", "indices:admin/refresh* indices:admin/flush* indices:admin/forcemerge*"),
-        ("monitor", $"cluster:monitor/* indices:monitor/* {SeesTemplates}"),
+        ("monitor", $"cluster:monitor/* indices:monitor/* {TemplateReadActions}"),
         ("manage", "cluster:* indices:monitor/* indices:admin/* but cluster:admin/xpack/security/*"),
         ("all", "cluster:* indices:*"),
     ];
@@ -63,7 +64,7 @@ public static class Privileges
     /// <summary>
     /// Returns whether the action needs a cluster privilege. Template actions do, although their names start with <c>indices:</c>.
     /// </summary>
-    public static bool IsOfCluster(string action) => Covers($"cluster:* {Templates}", action);
+    public static bool IsClusterAction(string action) => Covers($"cluster:* {Templates}", action);
 
     /// <summary>
     /// Returns whether a privilege grants the action. A privilege is either a named privilege or an action name. An action name grants
@@ -78,16 +79,16 @@ public static class Privileges
     public static bool IsKnown(string scope, string privilege, Version version)
     {
         var known = KnownPrivileges.For(version);
-        var ofCluster = scope == "cluster:";
+        var isClusterScope = scope == "cluster:";
         return privilege.Contains(':')
             ? InScope(privilege)
-            : (ofCluster ? known.ClusterPrivileges : known.IndexPrivileges).Contains(privilege.ToLowerInvariant());
+            : (isClusterScope ? known.ClusterPrivileges : known.IndexPrivileges).Contains(privilege.ToLowerInvariant());
 
-        bool InScope(string action) => IsOfCluster(action) ? ofCluster : action.StartsWith(scope, StringComparison.Ordinal);
+        bool InScope(string action) => IsClusterAction(action) ? isClusterScope : action.StartsWith(scope, StringComparison.Ordinal);
     }
 
     /// <summary>Returns the named privileges that grant the action. Elasticsearch lists them in an authorization error.</summary>
-    public static IEnumerable<string> Granting(string action) =>
+    public static IEnumerable<string> NamesGranting(string action) =>
         Known.Where(known => Covers(known.Actions, action)).Select(known => known.Name);
 
     public static bool Matches(string pattern, string text) => FileSystemName.MatchesSimpleExpression(pattern, text, ignoreCase: false);
@@ -95,8 +96,8 @@ public static class Privileges
     private static bool Covers(string actions, string action)
     {
         var parts = actions.Split(" but ");
-        return Any(parts[0]) && !(parts.Length > 1 && Any(parts[1]));
+        return MatchesAny(parts[0]) && !(parts.Length > 1 && MatchesAny(parts[1]));
 
-        bool Any(string patterns) => Array.Exists(patterns.Split(' '), pattern => Matches(pattern, action));
+        bool MatchesAny(string patterns) => Array.Exists(patterns.Split(' '), pattern => Matches(pattern, action));
     }
 }

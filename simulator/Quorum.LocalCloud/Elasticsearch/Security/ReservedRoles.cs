@@ -61,7 +61,7 @@ internal static class ReservedRoles
         var application = new { application = "kibana-.kibana", privileges = new[] { kibanaPrivilege }, resources = new[] { "*" } };
         return permissions with
         {
-            Metadata = SecurityDocuments.Reserved,
+            Metadata = SecurityDocuments.ReservedMetadata,
             Applications = kibanaPrivilege is null ? null : JsonSerializer.SerializeToNode(new[] { application }),
         };
     }

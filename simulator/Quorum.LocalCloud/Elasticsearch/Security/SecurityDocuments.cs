@@ -15,11 +15,11 @@ public sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> 
     /// The PBKDF2 iteration count. It is low because all simulated nodes share one machine. The file that contains the hashes is readable
     /// only by its owner.
     /// </summary>
-    private const int Rounds = 10_000;
+    private const int Pbkdf2Iterations = 10_000;
 
     public JsonNode? Metadata { get; init; }
 
-    public static StoredUser Make(string password, IReadOnlyList<string> roles, bool enabled)
+    public static StoredUser Create(string password, IReadOnlyList<string> roles, bool enabled)
     {
         var salt = RandomNumberGenerator.GetBytes(SaltBytes);
         return new(Convert.ToBase64String(salt), Convert.ToBase64String(Derive(password, salt)), roles, enabled);
@@ -29,7 +29,7 @@ public sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> 
         CryptographicOperations.FixedTimeEquals(Derive(password, Convert.FromBase64String(Salt)), Convert.FromBase64String(Hash));
 
     private static byte[] Derive(string password, byte[] salt) =>
-        Rfc2898DeriveBytes.Pbkdf2(password, salt, Rounds, HashAlgorithmName.SHA256, HashBytes);
+        Rfc2898DeriveBytes.Pbkdf2(password, salt, Pbkdf2Iterations, HashAlgorithmName.SHA256, HashBytes);
 }
 
 public sealed record StoredIndexRights(IReadOnlyList<string> Names, IReadOnlyList<string> Privileges, bool AllowRestrictedIndices);
@@ -67,10 +67,10 @@ public static class SecurityDocuments
     private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
     /// <summary>Caches parsed users and roles, because every request needs them.</summary>
-    private static readonly ConditionalWeakTable<string, object> Parsed = [];
+    private static readonly ConditionalWeakTable<string, object> ParseCache = [];
 
     /// <summary>The metadata of built-in users and roles.</summary>
-    public static JsonObject Reserved => new() { ["_reserved"] = true };
+    public static JsonObject ReservedMetadata => new() { ["_reserved"] = true };
 
     /// <summary>
     /// The built-in users. Until their passwords are changed, <c>elastic</c> has the bootstrap password and the other users have no
@@ -78,13 +78,13 @@ public static class SecurityDocuments
     /// </summary>
     public static IReadOnlyDictionary<string, StoredUser> BuiltInUsers { get; } = new Dictionary<string, StoredUser>
     {
-        [Elastic] = Unset(SuperuserRole),
-        ["kibana"] = Unset("kibana_system"),
-        ["kibana_system"] = Unset("kibana_system"),
-        ["logstash_system"] = Unset("logstash_system"),
-        ["beats_system"] = Unset("beats_system"),
-        ["apm_system"] = Unset("apm_system"),
-        ["remote_monitoring_user"] = Unset("remote_monitoring_collector", "remote_monitoring_agent"),
+        [Elastic] = WithoutPassword(SuperuserRole),
+        ["kibana"] = WithoutPassword("kibana_system"),
+        ["kibana_system"] = WithoutPassword("kibana_system"),
+        ["logstash_system"] = WithoutPassword("logstash_system"),
+        ["beats_system"] = WithoutPassword("beats_system"),
+        ["apm_system"] = WithoutPassword("apm_system"),
+        ["remote_monitoring_user"] = WithoutPassword("remote_monitoring_collector", "remote_monitoring_agent"),
     };
 
     public static bool AreUnavailable(ClusterState? state) => state?.Index(Index) is { Shards: [{ Primary.Active: false }, ..] };
@@ -101,10 +101,10 @@ public static class SecurityDocuments
 
     public static string Text(object document) => JsonSerializer.Serialize(document, Json);
 
-    private static StoredUser Unset(params string[] roles) => new("", "", roles, true);
+    private static StoredUser WithoutPassword(params string[] roles) => new("", "", roles, true);
 
     private static T? Find<T>(ClusterState? state, string id) where T : class =>
         state?.Security.GetValueOrDefault(id) is { } text
-            ? (T)Parsed.GetValue(text, static stored => JsonSerializer.Deserialize<T>(stored, Json)!)
+            ? (T)ParseCache.GetValue(text, static stored => JsonSerializer.Deserialize<T>(stored, Json)!)
             : null;
 }

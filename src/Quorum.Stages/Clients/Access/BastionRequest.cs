@@ -18,7 +18,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     public ElasticsearchCall? Call { get; private init; }
 
     /// <summary>The SSM parameter whose value the bastion inserts into the request body.</summary>
-    public string? Secret { get; private init; }
+    public string? SecretParameter { get; private init; }
 
     /// <summary>Whether the bastion must request compatibility with the version 8 API. See <see cref="AcceptHeader"/>.</summary>
     public bool AsksForVersion8 { get; private init; }
@@ -35,11 +35,11 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
 
     public string Node => Url.GetLeftPart(UriPartial.Authority);
 
-    public int Characters => Url.AbsoluteUri.Length + Body.Length;
+    public int CharacterCount => Url.AbsoluteUri.Length + Body.Length;
 
     public bool IsRead => Method == HttpMethod.Get || Method == HttpMethod.Head;
 
-    private bool NeedsOwnCommand => Job is not null || Secret is not null;
+    private bool NeedsOwnCommand => Job is not null || SecretParameter is not null;
 
     /// <summary>True if the request creates an API key, in which case the response would contain the key's secret.</summary>
     public bool CreatesApiKey
@@ -77,7 +77,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
         return new(request.Method, request.RequestUri!, type, body)
         {
             Call = call,
-            Secret = secret,
+            SecretParameter = secret,
             AsksForVersion8 = AcceptHeader.RequestsVersion8(request),
         };
     }
@@ -97,7 +97,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
         ["path"] = Url.PathAndQuery,
         ["type"] = Type,
         ["body"] = Body,
-        ["secret"] = Secret,
+        ["secret"] = SecretParameter,
         ["own"] = Call is not null,
         ["version8"] = AsksForVersion8,
     };

@@ -33,8 +33,8 @@ internal static class CertificateCheck
         {
             var subject = certificate.Equals(nodeCertificate) ? "the node's certificate" : "the certificate of the node's CA";
             return certificate.NotBefore > chain.ChainPolicy.VerificationTime
-                ? $"TLS: {subject} is not valid before {Time(certificate.NotBefore)}"
-                : $"TLS: {subject} {ExpiredOnPhrase} {Time(certificate.NotAfter)}";
+                ? $"TLS: {subject} is not valid before {FormatTime(certificate.NotBefore)}"
+                : $"TLS: {subject} {ExpiredOnPhrase} {FormatTime(certificate.NotAfter)}";
         }
 
         var reasons = chain.ChainStatus.Select(each => each.StatusInformation.Trim());
@@ -53,6 +53,6 @@ internal static class CertificateCheck
     private static bool HasStatus(X509ChainStatus[] all, X509ChainStatusFlags flags) =>
         Array.Exists(all, each => (each.Status & flags) != 0);
 
-    private static string Time(DateTime time) =>
+    private static string FormatTime(DateTime time) =>
         time.ToUniversalTime().ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 }

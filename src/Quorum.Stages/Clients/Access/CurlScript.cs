@@ -21,10 +21,11 @@ internal static class CurlScript
         var path = request.Url.PathAndQuery.Replace("'", "%27");
         return new(
             id, request.Name, options.CommandTimeout,
-            Fill(("do", "ask"), ("method", request.Method.Method), ("path", path), ("type", request.Type), ("body", request.Body)),
-            from => Fill(("do", "piece"), ("from", $"{from}")));
+            CreateDocumentCall(
+                ("do", "ask"), ("method", request.Method.Method), ("path", path), ("type", request.Type), ("body", request.Body)),
+            from => CreateDocumentCall(("do", "piece"), ("from", $"{from}")));
 
-        DocumentCall Fill(params IEnumerable<(string Name, string Value)> values) => DocumentCall.Of(
+        DocumentCall CreateDocumentCall(params IEnumerable<(string Name, string Value)> values) => DocumentCall.Of(
             options.Document!, [.. values, ("id", id), ("user", options.User ?? ""), ("node", request.Url.Host.Split('.')[0])]);
     }
 
@@ -50,13 +51,13 @@ internal sealed record CurlOutput(int CurlExit, int TotalCharacters, int Status,
     internal static CurlOutput Parse(string output, string id)
     {
         var end = output.IndexOf('\n', StringComparison.Ordinal);
-        var head = end < 0 ? [] : output[..end].Split(' ', 6);
-        if (head.Length < 5
-            || head[0] != "quorum"
-            || head[1] != id
-            || !int.TryParse(head[2], out var exit)
-            || !int.TryParse(head[3], out var total)
-            || !int.TryParse(head[4], out var status))
+        var headerFields = end < 0 ? [] : output[..end].Split(' ', 6);
+        if (headerFields.Length < 5
+            || headerFields[0] != "quorum"
+            || headerFields[1] != id
+            || !int.TryParse(headerFields[2], out var exit)
+            || !int.TryParse(headerFields[3], out var total)
+            || !int.TryParse(headerFields[4], out var status))
             throw new HttpRequestException(
                 HttpRequestError.ResponseEnded,
                 "the bastion returned unexpected output: the output was truncated, or a tool is missing on the bastion");
@@ -65,7 +66,7 @@ internal sealed record CurlOutput(int CurlExit, int TotalCharacters, int Status,
         return exit != 0
             ? new(exit, 0, status, "", "", rest.Trim())
             : new(
-                exit, total, status, head.Length > 5 ? head[5].Trim() : "",
+                exit, total, status, headerFields.Length > 5 ? headerFields[5].Trim() : "",
                 new string([.. rest.TakeWhile(ch => char.IsAsciiLetterOrDigit(ch) || ch is '+' or '/' or '=')]), "");
     }
 }

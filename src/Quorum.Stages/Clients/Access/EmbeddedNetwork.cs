@@ -15,7 +15,7 @@ namespace Quorum.Clients.Access;
 internal sealed class EmbeddedNetwork(QuorumSettings settings)
 {
     private const byte Socks4 = 4;
-    private const byte Connect = 1;
+    private const byte ConnectCommand = 1;
     private const byte GrantedReply = 90;
     private const int ReplyBytes = 8;
 
@@ -40,7 +40,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
             await socket.ConnectAsync(IPAddress.Loopback, settings.LocalPort, cancellation);
             var stream = new NetworkStream(socket, ownsSocket: true);
 
-            byte[] request = [Socks4, Connect, (byte)(port >> 8), (byte)port, .. address.GetAddressBytes(), 0];
+            byte[] request = [Socks4, ConnectCommand, (byte)(port >> 8), (byte)port, .. address.GetAddressBytes(), 0];
             await stream.WriteAsync(request, cancellation);
 
             var reply = new byte[ReplyBytes];
@@ -60,7 +60,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
     /// Returns the address to show the user: the given address if this machine can reach it, and otherwise a port on 127.0.0.1.
     /// </summary>
     /// <exception cref="StageException">The embedded AWS cannot open a port.</exception>
-    public static async Task<Uri> PublishAsync(QuorumSettings settings, Uri address, CancellationToken cancellation)
+    public static async Task<Uri> ReachableUrlAsync(QuorumSettings settings, Uri address, CancellationToken cancellation)
     {
         if (settings.Cloud != CloudKind.Local || address.HostNameType != UriHostNameType.IPv4) return address;
 

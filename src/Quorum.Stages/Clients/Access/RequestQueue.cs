@@ -88,7 +88,7 @@ internal sealed class RequestQueue(
     {
         if (batch.Count >= MaxRequestsPerBatch) return false;
 
-        var characters = batch.Append(next).Sum(each => each.Request.Characters);
+        var characters = batch.Append(next).Sum(each => each.Request.CharacterCount);
         if (characters > CurlScript.MaxBodyCharacters) return false;
 
         return !IsBatchingDisabled && next.Request.MayBatchWith(batch[0].Request);

@@ -7,8 +7,8 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Access;
 
-/// <param name="Exit">The script's exit code.</param>
-internal sealed record CommandOutput(int Exit, string Output, string Error);
+/// <param name="ExitCode">The script's exit code.</param>
+internal sealed record CommandOutput(int ExitCode, string Output, string Error);
 
 /// <param name="Document">Name of the SSM document that is run.</param>
 internal sealed record DocumentCall(string Document, Dictionary<string, List<string>> Parameters)
@@ -19,11 +19,11 @@ internal sealed record DocumentCall(string Document, Dictionary<string, List<str
 }
 
 /// <summary>Runs a shell script on one instance through SSM and waits for its output.</summary>
-/// <param name="silent">Called when a command does not reach an instance, so that the next command uses another instance.</param>
+/// <param name="onUnreachable">Called when a command does not reach an instance, so that the next command uses another instance.</param>
 internal sealed class RunCommand(
-    IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> instance, Action<string> silent, IClock clock)
+    IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> instance, Action<string> onUnreachable, IClock clock)
 {
-    private const int ThrottledTries = 5;
+    private const int MaxThrottledTries = 5;
     private static readonly Func<int, TimeSpan> ThrottledPause = Wait.ExponentialBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
 
     private readonly PollPace _pace = new();
@@ -37,25 +37,26 @@ internal sealed class RunCommand(
     internal async Task<CommandOutput> RunAsync(DocumentCall call, string comment, TimeSpan timeout, CancellationToken cancellation)
     {
         var (instanceId, commandId) = await StartAsync(call, comment, cancellation);
-        var (sent, isThrottled) = (clock.Now, false);
+        var (sentAt, isThrottled) = (clock.Now, false);
         await clock.Delay(_pace.First, cancellation);
         await foreach (var _ in new Wait($"a command on {instanceId}", timeout, _pace.Next, clock).PollsAsync(cancellation))
         {
             try
             {
                 isThrottled = false;
-                if (await PollAsync(instanceId, commandId, sent, cancellation) is not { } output) continue;
-                _pace.Took(clock.Now - sent);
+                if (await PollAsync(instanceId, commandId, sentAt, cancellation) is not { } output) continue;
+                _pace.Took(clock.Now - sentAt);
                 return output;
             }
             catch (AmazonServiceException e)
             {
-                if (!AwsFailures.IsTransient(e)) throw Refused($"to return the result of SSM command {commandId}, which may have run", e);
+                if (!AwsFailures.IsTransient(e))
+                    throw RefusedError($"to return the result of SSM command {commandId}, which may have run", e);
                 isThrottled = IsThrottling(e);
             }
         }
-        if (isThrottled) throw new HttpRequestException(HttpRequestError.ResponseEnded, Throttled($"polls of command {commandId}"));
-        silent(instanceId);
+        if (isThrottled) throw new HttpRequestException(HttpRequestError.ResponseEnded, ThrottledMessage($"polls of command {commandId}"));
+        onUnreachable(instanceId);
         throw new HttpRequestException(
             HttpRequestError.ResponseEnded, $"SSM command {commandId} on {instanceId} did not finish within {timeout.TotalSeconds:0} s");
     }
@@ -74,12 +75,12 @@ internal sealed class RunCommand(
             {
                 if (!AwsFailures.IsTransient(awsError))
                     throw e == awsError
-                        ? Refused($"the SSM command ({call.Document})", awsError)
-                        : Refused("the lookup of the bastion's instance", awsError);
-                if (!IsThrottling(awsError)) throw NotSent(e.Message);
-                if (tries == ThrottledTries)
+                        ? RefusedError($"the SSM command ({call.Document})", awsError)
+                        : RefusedError("the lookup of the bastion's instance", awsError);
+                if (!IsThrottling(awsError)) throw NotSentError(e.Message);
+                if (tries == MaxThrottledTries)
                     throw new HttpRequestException(
-                        HttpRequestError.ConnectionError, Throttled("the command"), null, HttpStatusCode.TooManyRequests);
+                        HttpRequestError.ConnectionError, ThrottledMessage("the command"), null, HttpStatusCode.TooManyRequests);
                 await clock.Delay(ThrottledPause(tries), cancellation);
             }
         }
@@ -87,10 +88,10 @@ internal sealed class RunCommand(
 
     private static bool IsThrottling(AmazonServiceException e) => AwsFailures.IsTransient(e) && (int)e.StatusCode is >= 400 and < 500;
 
-    private static string Throttled(string what) =>
+    private static string ThrottledMessage(string what) =>
         $"Systems Manager throttles {what}: the account sends too many requests in this region. Wait a minute, then {Advice.Rerun}";
 
-    private static StageException Refused(string what, AmazonServiceException e) => new(
+    private static StageException RefusedError(string what, AmazonServiceException e) => new(
         $"AWS refused {what}: {e.ErrorCode}: {e.Message}",
         e is InvalidDocumentException or InvalidParametersException
             ? $"ask an administrator to create or update the cluster's SSM documents with {Advice.ProvisionInfra}"
@@ -103,21 +104,21 @@ internal sealed class RunCommand(
     {
         try
         {
-            var sent = await ssm.SendCommandAsync(
+            var response = await ssm.SendCommandAsync(
                 new SendCommandRequest
                 {
                     DocumentName = call.Document,
                     InstanceIds = [instanceId],
                     Comment = comment,
-                    TimeoutSeconds = LeastDeliverySeconds,
+                    TimeoutSeconds = MinDeliverySeconds,
                     Parameters = call.Parameters,
                 },
                 cancellation);
-            return sent.Command.CommandId;
+            return response.Command.CommandId;
         }
         catch (InvalidInstanceIdException)
         {
-            throw NotReached(
+            throw ReportUnreachable(
                 instanceId, $"the bastion {instanceId} is not connected to SSM: it is stopped or gone, or its agent cannot reach AWS");
         }
         catch (Exception e) when (e is AmazonClientException or HttpRequestException or IOException
@@ -129,43 +130,46 @@ internal sealed class RunCommand(
     }
 
     // Do not add the AWS SDK's error as an inner exception. Callers print the innermost message, which would hide this explanation.
-    private static HttpRequestException NotSent(string why) => new(HttpRequestError.ConnectionError, why);
+    private static HttpRequestException NotSentError(string why) => new(HttpRequestError.ConnectionError, why);
 
-    private HttpRequestException NotReached(string instanceId, string why)
+    private HttpRequestException ReportUnreachable(string instanceId, string why)
     {
-        silent(instanceId);
-        return NotSent(why);
+        onUnreachable(instanceId);
+        return NotSentError(why);
     }
 
     /// <summary>
     /// The shortest delivery timeout that SSM accepts. An SSM agent does not run a command that arrives after this timeout.
     /// </summary>
-    private const int LeastDeliverySeconds = 30;
+    private const int MinDeliverySeconds = 30;
 
     /// <summary>
     /// The time after which Quorum treats a pending command as undelivered. SSM reports a failed delivery later, only after the execution
     /// timeout has also passed.
     /// </summary>
-    private static readonly TimeSpan NotDelivered = TimeSpan.FromSeconds(LeastDeliverySeconds + 5);
+    private static readonly TimeSpan DeliveryTimeLimit = TimeSpan.FromSeconds(MinDeliverySeconds + 5);
 
     /// <returns>The command's output, or null while the command is still running.</returns>
     private async Task<CommandOutput?> PollAsync(
-        string instanceId, string commandId, DateTimeOffset sent, CancellationToken cancellation)
+        string instanceId, string commandId, DateTimeOffset sentAt, CancellationToken cancellation)
     {
         try
         {
-            var seen = await ssm.GetCommandInvocationAsync(
+            var invocation = await ssm.GetCommandInvocationAsync(
                 new GetCommandInvocationRequest { CommandId = commandId, InstanceId = instanceId }, cancellation);
-            return seen.StatusDetails switch
+            return invocation.StatusDetails switch
             {
-                "Pending" or "Delayed" when clock.Now - sent >= NotDelivered =>
-                    throw NotReached(instanceId, $"the SSM command did not reach the bastion {instanceId} in time"),
+                "Pending" or "Delayed" when clock.Now - sentAt >= DeliveryTimeLimit =>
+                    throw ReportUnreachable(instanceId, $"the SSM command did not reach the bastion {instanceId} in time"),
                 "Pending" or "InProgress" or "Delayed" or "Cancelling" or null => null,
-                "Success" or "Failed" => new(seen.ResponseCode ?? 0, seen.StandardOutputContent ?? "", seen.StandardErrorContent ?? ""),
+                "Success" or "Failed" =>
+                    new(invocation.ResponseCode ?? 0, invocation.StandardOutputContent ?? "", invocation.StandardErrorContent ?? ""),
                 "DeliveryTimedOut" or "Undeliverable" or "Terminated" or "InvalidPlatform" or "AccessDenied" =>
-                    throw NotReached(instanceId, $"the SSM command did not reach the bastion {instanceId}: {seen.StatusDetails}"),
+                    throw ReportUnreachable(
+                        instanceId, $"the SSM command did not reach the bastion {instanceId}: {invocation.StatusDetails}"),
                 _ => throw new HttpRequestException(
-                    HttpRequestError.ResponseEnded, $"SSM command {commandId} on {instanceId} finished with status {seen.StatusDetails}"),
+                    HttpRequestError.ResponseEnded,
+                    $"SSM command {commandId} on {instanceId} finished with status {invocation.StatusDetails}"),
             };
         }
         catch (InvocationDoesNotExistException)

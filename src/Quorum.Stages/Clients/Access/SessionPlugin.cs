@@ -27,16 +27,16 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// Plugin versions up to this one take the session token as an argument, which every user of the machine can see. Later versions read
     /// the token from an environment variable.
     /// </summary>
-    internal static readonly Version LastWithTheTokenInItsArguments = new(1, 2, 497, 0);
+    internal static readonly Version LastVersionExposingToken = new(1, 2, 497, 0);
 
     /// <summary>The oldest plugin version that AWS supports. Quorum still uses an older version if it can open a tunnel.</summary>
-    internal static readonly Version Supported = new(1, 2, 764, 0);
+    internal static readonly Version MinSupportedVersion = new(1, 2, 764, 0);
 
     /// <returns>Null if the plugin is not installed.</returns>
     public static SessionPlugin? For(QuorumSettings settings)
     {
-        var file = settings.SessionPlugin is { } named
-            ? Path.GetFullPath(named, settings.Root)
+        var file = settings.SessionPlugin is { } configuredPath
+            ? Path.GetFullPath(configuredPath, settings.Root)
             : Find(Environment.GetEnvironmentVariable("PATH"));
         if (file is null) return null;
         return settings.Cloud == CloudKind.Local
@@ -85,17 +85,17 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     }
 
     /// <returns>The reason why the plugin cannot be used, or null if it can.</returns>
-    internal async Task<string?> RefusalAsync(CancellationToken cancellation)
+    internal async Task<string?> WhyUnusableAsync(CancellationToken cancellation)
     {
         try
         {
             var version = await VersionAsync(cancellation);
             if (version is null) return $"{Name} does not print its version";
-            return version > LastWithTheTokenInItsArguments
+            return version > LastVersionExposingToken
                 ? null
                 : $"Quorum does not use {Name} {version}, "
                     + $"because it takes the session's token as an argument, which other users of this machine can see; "
-                    + $"install {Supported} or newer";
+                    + $"install {MinSupportedVersion} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
         {
@@ -106,20 +106,20 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// <summary>
     /// Returns troubleshooting hints for a plugin that did not open its port. The plugin itself rarely reports the cause.
     /// </summary>
-    internal async Task<string> RequirementsAsync(CancellationToken cancellation)
+    internal async Task<string> TroubleshootingHintsAsync(CancellationToken cancellation)
     {
-        var needs = "check that your role has the permission ssmmessages:OpenDataChannel, "
+        var hints = "check that your role has the permission ssmmessages:OpenDataChannel, "
             + $"and that no proxy blocks WebSockets to ssmmessages.{Region}.amazonaws.com";
         try
         {
             var version = await VersionAsync(cancellation);
-            return version is null || version >= Supported
-                ? needs
-                : $"{needs}. If both are fine, update {Name}: it is {version}, but AWS supports only {Supported} or newer";
+            return version is null || version >= MinSupportedVersion
+                ? hints
+                : $"{hints}. If both are fine, update {Name}: it is {version}, but AWS supports only {MinSupportedVersion} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
         {
-            return needs;
+            return hints;
         }
     }
 

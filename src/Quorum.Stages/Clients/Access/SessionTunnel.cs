@@ -16,7 +16,7 @@ internal sealed partial class SessionTunnel
     /// <summary>
     /// How long to let the plugin exit by itself after its session is terminated, so that it can remove its temporary files.
     /// </summary>
-    private static readonly TimeSpan ExitsWithin = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ExitGracePeriod = TimeSpan.FromMilliseconds(500);
 
     private readonly TaskCompletionSource<int> _port = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Process _plugin;
@@ -24,7 +24,7 @@ internal sealed partial class SessionTunnel
     private readonly Lazy<Task> _ended;
 
     /// <summary>A reference count: the number of open connections, plus one until <see cref="Retire"/> is called.</summary>
-    private int _users = 1;
+    private int _referenceCount = 1;
 
     /// <param name="terminate">Terminates the session in Session Manager.</param>
     public SessionTunnel(Process plugin, Func<Task> terminate)
@@ -53,7 +53,7 @@ internal sealed partial class SessionTunnel
     public async Task<Stream?> ConnectAsync(CancellationToken cancellation)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        Interlocked.Increment(ref _users);
+        Interlocked.Increment(ref _referenceCount);
         try
         {
             await socket.ConnectAsync(IPAddress.Loopback, await _port.Task, cancellation);
@@ -62,26 +62,26 @@ internal sealed partial class SessionTunnel
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
             socket.Dispose();
-            Leave();
+            Release();
             cancellation.ThrowIfCancellationRequested();
             return null;
         }
     }
 
     /// <summary>Ends the session after its last connection, so that no request is cut off.</summary>
-    public void Retire() => Leave();
+    public void Retire() => Release();
 
     public Task EndAsync() => _ended.Value;
 
-    private void Leave()
+    private void Release()
     {
-        if (Interlocked.Decrement(ref _users) == 0) _ = EndAsync();
+        if (Interlocked.Decrement(ref _referenceCount) == 0) _ = EndAsync();
     }
 
     private async Task EndAsync(Func<Task> terminate)
     {
         await terminate();
-        await _exited.WaitAsync(ExitsWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _exited.WaitAsync(ExitGracePeriod).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_plugin.HasExited) _plugin.Kill(entireProcessTree: true);
         await _exited;
         _plugin.Dispose();
@@ -95,8 +95,8 @@ internal sealed partial class SessionTunnel
         while (await _plugin.StandardOutput.ReadLineAsync() is { } line)
         {
             if (line.Trim().Length > 0) last = line.Trim();
-            if (PortLine.Match(line) is { Success: true } open)
-                _port.TrySetResult(int.Parse(open.Groups[1].Value, CultureInfo.InvariantCulture));
+            if (PortLine.Match(line) is { Success: true } portMatch)
+                _port.TrySetResult(int.Parse(portMatch.Groups[1].Value, CultureInfo.InvariantCulture));
         }
         await _plugin.WaitForExitAsync();
         var output = (await errors).Trim() is { Length: > 0 } error ? error : last;
@@ -113,15 +113,15 @@ internal sealed partial class SessionTunnel
     /// </summary>
     private sealed class Connection(Socket socket, SessionTunnel tunnel) : NetworkStream(socket, ownsSocket: true)
     {
-        private bool _answered, _closed;
+        private bool _hasReceivedData, _closed;
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             var read = await base.ReadAsync(buffer, cancellationToken);
-            if (_answered || buffer.IsEmpty) return read;
+            if (_hasReceivedData || buffer.IsEmpty) return read;
             if (read == 0)
                 throw new IOException("the host refused the connection, or the bastion cannot reach the host or resolve its name");
-            (_answered, tunnel.MayBeBroken) = (true, false);
+            (_hasReceivedData, tunnel.MayBeBroken) = (true, false);
             return read;
         }
 
@@ -129,8 +129,8 @@ internal sealed partial class SessionTunnel
         {
             base.Dispose(disposing);
             if (!disposing || Interlocked.Exchange(ref _closed, true)) return;
-            if (!_answered) tunnel.MayBeBroken = true;
-            tunnel.Leave();
+            if (!_hasReceivedData) tunnel.MayBeBroken = true;
+            tunnel.Release();
         }
     }
 }

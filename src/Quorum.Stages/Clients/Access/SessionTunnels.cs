@@ -144,9 +144,9 @@ internal sealed class SessionTunnels(
 
     private async Task<string?> WhyPluginUnusableAsync(CancellationToken cancellation)
     {
-        if (plugin is null) return $"{SessionPlugin.Name} ({SessionPlugin.Supported} or newer) is not installed";
+        if (plugin is null) return $"{SessionPlugin.Name} ({SessionPlugin.MinSupportedVersion} or newer) is not installed";
 
-        return await plugin.RefusalAsync(cancellation);
+        return await plugin.WhyUnusableAsync(cancellation);
     }
 
     // Also clean up on process exit, because a second Ctrl+C or SIGTERM skips finally blocks.
@@ -191,7 +191,7 @@ internal sealed class SessionTunnels(
 
     private async Task<SessionTunnel> OpenAsync(string host)
     {
-        for (var tried = 1; ; tried++)
+        for (var attempt = 1; ; attempt++)
         {
             var instance = TunnelDocument.IsBalancer(host)
                 ? await _lookup.FindBastionAsync(_shutdown.Token)
@@ -202,7 +202,7 @@ internal sealed class SessionTunnels(
                 Outages.End(host);
                 return tunnel;
             }
-            catch (TargetNotConnectedException) when (tried < MaxInstancesToTry)
+            catch (TargetNotConnectedException) when (attempt < MaxInstancesToTry)
             {
                 _lookup.IsSilent(instance);
             }
@@ -212,9 +212,9 @@ internal sealed class SessionTunnels(
                 var limit = Durations.Text(OpenTimeout);
                 throw await CreateOpenErrorAsync($"the session with {instance} did not open within {limit}");
             }
-            catch (NoTunnelException ended)
+            catch (NoTunnelException failure)
             {
-                throw await CreateOpenErrorAsync(ended.Message);
+                throw await CreateOpenErrorAsync(failure.Message);
             }
             catch (Exception e) when (e is AmazonServiceException or AmazonClientException)
             {
@@ -225,7 +225,7 @@ internal sealed class SessionTunnels(
 
     private async Task<NoTunnelException> CreateOpenErrorAsync(string reason)
     {
-        var requirements = await plugin!.RequirementsAsync(_shutdown.Token);
+        var requirements = await plugin!.TroubleshootingHintsAsync(_shutdown.Token);
         return new($"{reason}; {requirements}");
     }
 

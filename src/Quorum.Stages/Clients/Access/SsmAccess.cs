@@ -43,7 +43,7 @@ public sealed record SsmAccessOptions(string? User, string? PasswordParameter, s
 public sealed class SsmAccess : HttpMessageHandler
 {
     /// <summary>Exit codes on the bastion: 3 means that the script sent no request, and 127 that Python is missing.</summary>
-    private const int NothingSent = 3, NoSuchProgram = 127;
+    private const int NothingSentExitCode = 3, NoPythonExitCode = 127;
 
     private readonly IClock _clock;
     private readonly SsmAccessOptions _options;
@@ -77,7 +77,7 @@ public sealed class SsmAccess : HttpMessageHandler
         while (true)
         {
             var answer =
-                await RepeatAsync(bastionRequest.IsRead, () => _queue.EnqueueAsync(bastionRequest, cancellationToken), cancellationToken);
+                await RetryAsync(bastionRequest.IsRead, () => _queue.EnqueueAsync(bastionRequest, cancellationToken), cancellationToken);
             if (!answer.IsLate) return answer.ToResponse(request);
             bastionRequest = bastionRequest with { IsRetryAfterTimeout = true };
         }
@@ -92,7 +92,7 @@ public sealed class SsmAccess : HttpMessageHandler
         }
         try
         {
-            return Split((await ReadAsync(BastionCall.Of(requests, _options), cancellation)).Body, requests.Count);
+            return SplitResponses((await ReadAsync(BastionCall.Of(requests, _options), cancellation)).Body, requests.Count);
         }
         catch (StageException refused) when (refused.InnerException is InvalidParametersException && _options.Document is not null)
         {
@@ -102,16 +102,16 @@ public sealed class SsmAccess : HttpMessageHandler
         }
     }
 
-    private static List<BastionResponse> Split(byte[] all, int count)
+    private static List<BastionResponse> SplitResponses(byte[] all, int count)
     {
-        var at = Array.IndexOf(all, (byte)'\n') + 1;
+        var offset = Array.IndexOf(all, (byte)'\n') + 1;
         var answers = new List<BastionResponse>();
-        foreach (var answer in JsonSerializer.Deserialize<List<BastionResponse>>(all.AsSpan(0, at), JsonSerializerOptions.Web)!)
+        foreach (var answer in JsonSerializer.Deserialize<List<BastionResponse>>(all.AsSpan(0, offset), JsonSerializerOptions.Web)!)
         {
-            answers.Add(answer with { Body = all.AsMemory(at, answer.Length) });
-            at += answer.Length;
+            answers.Add(answer with { Body = all.AsMemory(offset, answer.Length) });
+            offset += answer.Length;
         }
-        return answers.Count == count ? answers : throw Damaged(null);
+        return answers.Count == count ? answers : throw DamagedResponseError(null);
     }
 
     private async Task<(CurlOutput First, byte[] Body)> ReadAsync(BastionCall call, CancellationToken cancellation)
@@ -122,19 +122,19 @@ public sealed class SsmAccess : HttpMessageHandler
             throw new HttpRequestException(
                 HttpRequestError.ConfigurationLimitExceeded, $"the response is larger than {_options.MaxAnswerBytes} bytes");
         var (text, size) = (new StringBuilder(first.Piece), first.Piece.Length);
-        if (size == 0) throw Damaged(null);
-        var starts = Enumerable.Range(1, (first.TotalCharacters - 1) / size).Select(piece => piece * size);
-        foreach (var together in starts.Chunk(_options.Concurrency))
-            foreach (var piece in await Task.WhenAll(together.Select(PieceAsync)))
+        if (size == 0) throw DamagedResponseError(null);
+        var chunkOffsets = Enumerable.Range(1, (first.TotalCharacters - 1) / size).Select(piece => piece * size);
+        foreach (var batch in chunkOffsets.Chunk(_options.Concurrency))
+            foreach (var piece in await Task.WhenAll(batch.Select(ReadChunkAsync)))
                 text.Append(piece);
-        return text.Length == first.TotalCharacters ? (first, Unpack(text.ToString())) : throw Damaged(null);
+        return text.Length == first.TotalCharacters ? (first, Unpack(text.ToString())) : throw DamagedResponseError(null);
 
-        async Task<string> PieceAsync(int from)
+        async Task<string> ReadChunkAsync(int from)
         {
             try
             {
                 // It is always safe to read a chunk of the response again.
-                return (await RepeatAsync(true, () => RunAsync(call, call.ForChunk(from), cancellation), cancellation)).Piece;
+                return (await RetryAsync(true, () => RunAsync(call, call.ForChunk(from), cancellation), cancellation)).Piece;
             }
             catch (HttpRequestException lost)
             {
@@ -148,10 +148,10 @@ public sealed class SsmAccess : HttpMessageHandler
     private async Task<CurlOutput> RunAsync(BastionCall call, DocumentCall command, CancellationToken cancellation)
     {
         var output = await _run.RunAsync(command, call.Comment, call.TimeLimit, cancellation);
-        return output.Exit switch
+        return output.ExitCode switch
         {
             0 => CurlOutput.Parse(output.Output, call.Id),
-            NothingSent or NoSuchProgram => throw new HttpRequestException(
+            NothingSentExitCode or NoPythonExitCode => throw new HttpRequestException(
                 HttpRequestError.ConnectionError,
                 $"the bastion sent no request: {output.Error.Trim()}; "
                     + "either the bastion's role cannot read an SSM parameter, or the bastion lacks a required tool"),
@@ -160,22 +160,23 @@ public sealed class SsmAccess : HttpMessageHandler
     }
 
     /// <summary>Retries a request whose outcome is unknown, but only if the request is safe to repeat.</summary>
-    private async Task<T> RepeatAsync<T>(bool mayRepeat, Func<Task<T>> attempt, CancellationToken cancellation)
+    private async Task<T> RetryAsync<T>(bool mayRetry, Func<Task<T>> attempt, CancellationToken cancellation)
     {
-        for (var number = 1; ; number++)
+        for (var attemptNumber = 1; ; attemptNumber++)
         {
             try
             {
                 return await attempt();
             }
-            catch (HttpRequestException e) when (number < Attempts && mayRepeat && e.HttpRequestError == HttpRequestError.ResponseEnded)
+            catch (HttpRequestException e)
+                when (attemptNumber < MaxAttempts && mayRetry && e.HttpRequestError == HttpRequestError.ResponseEnded)
             {
-                await _clock.Delay(RetryPause * number, cancellation);
+                await _clock.Delay(RetryPause * attemptNumber, cancellation);
             }
         }
     }
 
-    private const int Attempts = 3;
+    private const int MaxAttempts = 3;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
     private byte[] Unpack(string base64)
@@ -197,12 +198,12 @@ public sealed class SsmAccess : HttpMessageHandler
         }
         catch (Exception e) when (e is FormatException or InvalidDataException)
         {
-            throw Damaged(e);
+            throw DamagedResponseError(e);
         }
     }
 
     private const int BufferBytes = 64 * 1024;
 
-    private static HttpRequestException Damaged(Exception? inner) =>
+    private static HttpRequestException DamagedResponseError(Exception? inner) =>
         new(HttpRequestError.ResponseEnded, "the response from the bastion is damaged", inner);
 }

@@ -27,7 +27,7 @@ public sealed partial class AwsClients
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, aws._pace);
+            PacedRetries.AddTo(pipeline, Config, aws._rateLimiter);
             pipeline.AddHandler(new SharedReads(aws.Facts));
         }
     }
@@ -57,8 +57,8 @@ public sealed partial class AwsClients
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, aws._pace);
-            LockFence.AddTo(pipeline, aws.PermitAsync);
+            PacedRetries.AddTo(pipeline, Config, aws._rateLimiter);
+            LockFence.AddTo(pipeline, aws.LockCheckAsync);
             pipeline.AddHandler(new AwsChanges(aws.Changes));
             pipeline.AddHandler(new SharedReads(aws.Facts));
         }
@@ -70,8 +70,8 @@ public sealed partial class AwsClients
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, aws._pace);
-            LockFence.AddTo(pipeline, aws.PermitAsync);
+            PacedRetries.AddTo(pipeline, Config, aws._rateLimiter);
+            LockFence.AddTo(pipeline, aws.LockCheckAsync);
             SafeRetries.AddTo(pipeline);
             pipeline.AddHandler(aws.NewTags());
             pipeline.AddHandler(new AwsChanges(aws.Changes));
@@ -85,7 +85,7 @@ public sealed partial class AwsClients
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, aws._pace);
+            PacedRetries.AddTo(pipeline, Config, aws._rateLimiter);
             SafeRetries.AddTo(pipeline);
             pipeline.AddHandler(aws.NewTags());
             pipeline.AddHandler(new AwsChanges(aws.Changes));
@@ -115,7 +115,7 @@ public sealed partial class AwsClients
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, aws._pace);
+            PacedRetries.AddTo(pipeline, Config, aws._rateLimiter);
             SafeRetries.AddTo(pipeline);
             pipeline.AddHandler(aws._parameters.NewRecorder());
             pipeline.AddHandler(new AwsChanges(aws.Changes));

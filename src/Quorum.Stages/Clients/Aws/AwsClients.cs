@@ -29,8 +29,8 @@ public sealed partial class AwsClients : IDisposable
 
     private readonly List<IDisposable> _created = [];
     private readonly Lock _lock = new();
-    private readonly UserCredentials _user = new();
-    private readonly AwsRateLimiter _pace = new();
+    private readonly UserCredentials _userCredentials = new();
+    private readonly AwsRateLimiter _rateLimiter = new();
     private readonly KnownParameters _parameters = new();
     private readonly QuorumSettings _settings;
     private IAmazonECS? _ecs;
@@ -45,7 +45,7 @@ public sealed partial class AwsClients : IDisposable
     public AwsClients(QuorumSettings settings) => _settings = settings;
 
     /// <summary>The credentials of an assumed role, which replace the default credentials. Set them before the first call.</summary>
-    internal AWSCredentials? Role { get; set; }
+    internal AWSCredentials? RoleCredentials { get; set; }
 
     /// <summary>Receives a notification from the AWS and Elasticsearch clients before each write request.</summary>
     internal WriteNotifier Changes { get; } = new();
@@ -54,24 +54,25 @@ public sealed partial class AwsClients : IDisposable
     internal Facts Facts { get; } = new(() => HttpTransport.Clock.Now, MayBeTransient);
 
     /// <summary>Checks the cluster's lock before each change. It is set only while a run holds the lock.</summary>
-    internal CallPermit? Permit { get; set; }
+    internal CallPermit? GetLockCheck { get; set; }
 
-    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), this));
+    public IAmazonECS Ecs => GetOrCreate(ref _ecs, () => new EcsClient(ConfigureWithLockCheck(new AmazonECSConfig()), this));
 
-    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(Configure(new AmazonECRConfig()), this, Facts));
+    public IAmazonECR Ecr => GetOrCreate(ref _ecr, () => new EcrClient(Configure(new AmazonECRConfig()), this, Facts));
 
-    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), this));
+    public IAmazonEC2 Ec2 => GetOrCreate(ref _ec2, () => new Ec2Client(ConfigureWithLockCheck(new AmazonEC2Config()), this));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        Once(ref _ssm, () => new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig()), this, NewTags(), Facts));
+        GetOrCreate(ref _ssm, () => new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig()), this, NewTags(), Facts));
 
     public IAmazonSecurityTokenService Sts =>
-        Once(ref _sts, () => new StsClient(Configure(new AmazonSecurityTokenServiceConfig()), this));
+        GetOrCreate(ref _sts, () => new StsClient(Configure(new AmazonSecurityTokenServiceConfig()), this));
 
-    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(Configure(new AmazonCloudWatchLogsConfig()), _pace));
+    public IAmazonCloudWatchLogs Logs =>
+        GetOrCreate(ref _logs, () => new LogsClient(Configure(new AmazonCloudWatchLogsConfig()), _rateLimiter));
 
     internal IAmazonS3 S3() =>
-        Once(ref _s3, () => new S3Client(Configure(new AmazonS3Config { ForcePathStyle = UsesCustomEndpoint }), _pace));
+        GetOrCreate(ref _s3, () => new S3Client(Configure(new AmazonS3Config { ForcePathStyle = UsesCustomEndpoint }), _rateLimiter));
 
     /// <summary>
     /// Creates an S3 client for a region, because S3 serves a bucket only in its own region. The caller disposes of the client.
@@ -81,11 +82,11 @@ public sealed partial class AwsClients : IDisposable
         var config = Configure(new AmazonS3Config { ForcePathStyle = UsesCustomEndpoint });
         config.AuthenticationRegion = region;
         if (_settings.Cloud == CloudKind.Aws) config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
-        return new S3Client(config, _pace);
+        return new S3Client(config, _rateLimiter);
     }
 
     internal IAmazonKeyManagementService Kms() =>
-        Once(ref _kms, () => new KmsClient(Configure(new AmazonKeyManagementServiceConfig()), _pace));
+        GetOrCreate(ref _kms, () => new KmsClient(Configure(new AmazonKeyManagementServiceConfig()), _rateLimiter));
 
     /// <summary>
     /// True for the embedded AWS or a custom endpoint. These have no host name per bucket, so they need path-style S3 URLs.
@@ -96,33 +97,33 @@ public sealed partial class AwsClients : IDisposable
     public RoleClients As(AWSCredentials role) => new(
         new EcrClient(Configure(new AmazonECRConfig(), role), this, cache: null),
         new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig(), role), this, NewTags(), cache: null),
-        new LogsClient(Configure(new AmazonCloudWatchLogsConfig(), role), _pace));
+        new LogsClient(Configure(new AmazonCloudWatchLogsConfig(), role), _rateLimiter));
 
     /// <summary>
     /// Creates an HTTP client that signs AWS requests. Quorum calls some services this way to avoid depending on SDK packages that a NuGet
     /// feed may lack. The caller disposes of the client.
     /// </summary>
     /// <param name="service">The first label of the service's host name, which is also its signing name.</param>
-    internal HttpClient Signed(string service) => Signed(service, check: null, writes: false);
+    internal HttpClient SigningClient(string service) => SigningClient(service, lockCheck: null, writes: false);
 
     /// <summary>
     /// Creates an HTTP client that signs one write request to AWS. The running command is first recorded as in progress, so that an
     /// interruption can be detected. The client sends nothing if this run's lock on the cluster may have expired.
     /// </summary>
-    internal async Task<HttpClient> SignedForAChangeAsync(string service)
+    internal async Task<HttpClient> SigningWriteClientAsync(string service)
     {
-        await Changes.NotifyAsync(Change.Lasts);
-        return Signed(service, await PermitAsync(), writes: true);
+        await Changes.NotifyAsync(Change.Lasting);
+        return SigningClient(service, await LockCheckAsync(), writes: true);
     }
 
-    private HttpClient Signed(string service, Action? check, bool writes)
+    private HttpClient SigningClient(string service, Action? lockCheck, bool writes)
     {
         var isLocal = _settings.Cloud == CloudKind.Local;
-        var key = Role ?? (isLocal ? LocalCredentials : _user);
-        var wire = HttpTransport.CreateHandler(CaBundle.Handler(new() { UseProxy = !isLocal }));
-        if (check is not null) wire = LockFence.WithLockCheck(check, wire);
-        var signing = new SigningHandler(key, IsGlobal(service) ? GlobalRegion : _settings.Region, service) { InnerHandler = wire };
-        var paced = new PacedHandler(_pace, service) { InnerHandler = signing };
+        var key = RoleCredentials ?? (isLocal ? LocalCredentials : _userCredentials);
+        var transport = HttpTransport.CreateHandler(CaBundle.Handler(new() { UseProxy = !isLocal }));
+        if (lockCheck is not null) transport = LockFence.WithLockCheck(lockCheck, transport);
+        var signing = new SigningHandler(key, IsGlobal(service) ? GlobalRegion : _settings.Region, service) { InnerHandler = transport };
+        var paced = new PacedHandler(_rateLimiter, service) { InnerHandler = signing };
         return new(new SharedQueries(Facts, writes) { InnerHandler = paced })
         {
             BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)),
@@ -151,13 +152,13 @@ public sealed partial class AwsClients : IDisposable
         config.AuthenticationRegion = _settings.Region;
         if (_settings.Cloud == CloudKind.Local)
             (config.ServiceURL, config.DefaultAWSCredentials) = (_settings.LocalEndpoint, LocalCredentials);
-        else (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), _user);
-        config.DefaultAWSCredentials = role ?? Role ?? config.DefaultAWSCredentials;
+        else (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), _userCredentials);
+        config.DefaultAWSCredentials = role ?? RoleCredentials ?? config.DefaultAWSCredentials;
         if (_settings.Cloud == CloudKind.Aws) config.HttpClientFactory ??= new SdkHttp();
         return config;
     }
 
-    private T Fenced<T>(T config) where T : ClientConfig
+    private T ConfigureWithLockCheck<T>(T config) where T : ClientConfig
     {
         config.HttpClientFactory = new LockFence.CheckingClientFactory();
         return Configure(config);
@@ -168,7 +169,7 @@ public sealed partial class AwsClients : IDisposable
 
     private TeamTags NewTags() => new(_settings.Infra.Tags);
 
-    private Task<Action?> PermitAsync() => Permit?.Invoke() ?? Task.FromResult<Action?>(null);
+    private Task<Action?> LockCheckAsync() => GetLockCheck?.Invoke() ?? Task.FromResult<Action?>(null);
 
     public void Dispose()
     {
@@ -179,7 +180,7 @@ public sealed partial class AwsClients : IDisposable
         }
     }
 
-    private T Once<T>(ref T? field, Func<T> make) where T : class, IDisposable
+    private T GetOrCreate<T>(ref T? field, Func<T> make) where T : class, IDisposable
     {
         lock (_lock)
         {

@@ -9,12 +9,12 @@ namespace Quorum.Clients.Aws;
 internal static class AwsFailures
 {
     /// <summary>The error codes that count as throttling. TooManyUpdates means concurrent writes to one SSM parameter.</summary>
-    private static readonly string[] Throttling =
+    private static readonly string[] ThrottlingCodes =
     [
         "Throttl", "TooManyRequests", "RequestLimitExceeded", "LimitExceeded.Rate", "SlowDown", "PriorRequestNotComplete", "TooManyUpdates",
     ];
 
-    private static readonly string[] OutOfOrder = ["ServerException", "ServiceUnavailable", "InternalFailure", "InternalServerError"];
+    private static readonly string[] ServerErrorCodes = ["ServerException", "ServiceUnavailable", "InternalFailure", "InternalServerError"];
 
     private static readonly string[] InvalidRequest = ["Validation", "InvalidParameter", "InvalidInput", "Malformed"];
 
@@ -45,9 +45,9 @@ internal static class AwsFailures
 
     /// <summary>Runs AWS calls. If a call fails, throws an error with advice for the user.</summary>
     /// <param name="what">The start of the error message, such as "The slots' tasks could not be read".</param>
-    /// <param name="rights">The IAM actions that the calls need, such as <c>ecs:ListTasks</c>.</param>
+    /// <param name="permissions">The IAM actions that the calls need, such as <c>ecs:ListTasks</c>.</param>
     /// <exception cref="StageException">A call failed.</exception>
-    public static async Task<T> Explain<T>(string what, string rights, Func<Task<T>> calls)
+    public static async Task<T> Explain<T>(string what, string permissions, Func<Task<T>> calls)
     {
         try
         {
@@ -55,7 +55,7 @@ internal static class AwsFailures
         }
         catch (Exception e) when (e is TransientPortException or RefusedPortException)
         {
-            throw new StageException($"{what}: {e.Message}", WayOut(e, rights), e);
+            throw new StageException($"{what}: {e.Message}", WayOut(e, permissions), e);
         }
     }
 
@@ -74,12 +74,12 @@ internal static class AwsFailures
     }
 
     /// <summary>Returns advice for a failed AWS call. The advice mentions permissions only if AWS refused the call.</summary>
-    /// <param name="rights">The IAM actions that the call needs, such as <c>ecs:ListTasks</c>.</param>
-    public static string WayOut(Exception classified, string rights) => classified switch
+    /// <param name="permissions">The IAM actions that the call needs, such as <c>ecs:ListTasks</c>.</param>
+    public static string WayOut(Exception classified, string permissions) => classified switch
     {
-        RefusedPortException { InnerException: AmazonServiceException failure } when HasAny(failure.ErrorCode, InvalidRequest) =>
+        RefusedPortException { InnerException: AmazonServiceException failure } when ContainsAny(failure.ErrorCode, InvalidRequest) =>
             "AWS rejected the request as invalid: fix what its message describes and run again; the command continues where it stopped",
-        RefusedPortException => $"check the role's permissions ({rights}) and run again: the command continues where it stopped",
+        RefusedPortException => $"check the role's permissions ({permissions}) and run again: the command continues where it stopped",
         { InnerException: AmazonServiceException failure } when IsThrottling(failure) =>
             "AWS limits these calls for the whole account: run again when other tools are less busy; Quorum continues where it stopped",
         _ => "the failure may be temporary: run again, and the command continues where it stopped. If it fails again, "
@@ -91,7 +91,7 @@ internal static class AwsFailures
 
     /// <param name="error">The AWS error code, or a response body that contains the code.</param>
     public static bool IsThrottling(HttpStatusCode status, string? error) =>
-        status == HttpStatusCode.TooManyRequests || HasAny(error, Throttling);
+        status == HttpStatusCode.TooManyRequests || ContainsAny(error, ThrottlingCodes);
 
     /// <summary>Returns true if a retry may succeed: the cause is throttling, an outage or eventual consistency.</summary>
     public static bool IsTransient(AmazonServiceException e) =>
@@ -99,10 +99,10 @@ internal static class AwsFailures
         || (int)e.StatusCode >= (int)HttpStatusCode.InternalServerError
         || e.StatusCode is HttpStatusCode.RequestTimeout
         || IsThrottling(e)
-        || HasAny(e.ErrorCode, OutOfOrder)
+        || ContainsAny(e.ErrorCode, ServerErrorCodes)
         // ECS is eventually consistent, so these errors can occur just after an ECS service is created or deleted.
         || e.ErrorCode is "ServiceNotFoundException" or "ServiceNotActiveException";
 
-    private static bool HasAny(string? text, string[] marks) =>
-        text is not null && Array.Exists(marks, mark => text.Contains(mark, StringComparison.OrdinalIgnoreCase));
+    private static bool ContainsAny(string? text, string[] phrases) =>
+        text is not null && Array.Exists(phrases, mark => text.Contains(mark, StringComparison.OrdinalIgnoreCase));
 }

@@ -27,7 +27,7 @@ internal static class CloudWatchCall
     private static async Task<JsonNode> PostAsync(
         AwsClients aws, string operation, JsonObject request, CancellationToken cancellation)
     {
-        using var http = aws.Signed(Service);
+        using var http = aws.SigningClient(Service);
         return await JsonCall.PostAsync(http, new("CloudWatch", Target, "1.0"), operation, request, cancellation);
     }
 }

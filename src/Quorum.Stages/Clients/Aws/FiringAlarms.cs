@@ -9,12 +9,17 @@ namespace Quorum.Clients.Aws;
 internal static class FiringAlarms
 {
     /// <summary>CloudWatch's maximum page size. One page is enough, because nobody would read a longer list.</summary>
-    private const int Most = 100;
+    private const int MaxRecords = 100;
 
     /// <returns>The first line of each firing alarm's description, which refers to the relevant page of the manual.</returns>
     public static async Task<IReadOnlyList<FiringAlarm>> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
     {
-        var request = new JsonObject { ["AlarmNamePrefix"] = $"{settings.ClusterName}/", ["StateValue"] = "ALARM", ["MaxRecords"] = Most };
+        var request = new JsonObject
+        {
+            ["AlarmNamePrefix"] = $"{settings.ClusterName}/",
+            ["StateValue"] = "ALARM",
+            ["MaxRecords"] = MaxRecords
+        };
         var response = await CloudWatchCall.SendAsync(settings, "DescribeAlarms", request, cancellation);
         var alarms = response["MetricAlarms"]!.AsArray().Select(alarm => Describe(alarm!));
         return [.. alarms.Distinct().OrderBy(alarm => alarm.Text, StringComparer.Ordinal)];

@@ -42,8 +42,9 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
         foreach (var subfolder in (await ListAsync($"{folder}/", cancellation)).CommonPrefixes ?? [])
         {
             // Elasticsearch writes a new index-N object each time it changes a repository.
-            var states = (await ListAsync($"{subfolder}index-", cancellation)).S3Objects ?? [];
-            if (states.Max(blob => blob.LastModified) is { } lastModified) found[subfolder.TrimEnd('/')] = lastModified.ToUniversalTime();
+            var indexFiles = (await ListAsync($"{subfolder}index-", cancellation)).S3Objects ?? [];
+            if (indexFiles.Max(blob => blob.LastModified) is { } lastModified)
+                found[subfolder.TrimEnd('/')] = lastModified.ToUniversalTime();
         }
 
         return found;

@@ -15,7 +15,7 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
     /// <summary>
     /// Advice to export the AWS CLI's credentials. The CLI supports sources that the SDK does not, such as <c>aws login</c>.
     /// </summary>
-    public static string Export => $"if the AWS CLI is logged in, export its credentials: {ExportCommand}";
+    public static string ExportAdvice => $"if the AWS CLI is logged in, export its credentials: {ExportCommand}";
 
     private const string ChainFailurePrefix = "Failed to resolve AWS credentials";
 

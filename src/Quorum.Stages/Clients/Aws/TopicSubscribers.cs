@@ -18,7 +18,7 @@ internal static class TopicSubscribers
 
     private static async Task<List<Subscriber>> QueryAsync(AwsClients aws, string topic, CancellationToken cancellation)
     {
-        using var http = aws.Signed(Service);
+        using var http = aws.SigningClient(Service);
         var fields = new Dictionary<string, string>
         {
             ["Action"] = Operation,

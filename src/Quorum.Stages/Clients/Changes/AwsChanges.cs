@@ -32,8 +32,8 @@ internal sealed class AwsChanges(WriteNotifier notifier) : PipelineHandler
         // Starting a standalone ECS task does not affect the running cluster: it only pulls an image or wipes a stopped slot's volume.
         RegisterTaskDefinitionRequest or StartTaskRequest => Change.Prepares,
         _ when request.GetType().Namespace == typeof(Amazon.ECR.Model.PutImageRequest).Namespace => Change.Prepares,
-        _ => Change.Lasts,
+        _ => Change.Lasting,
     };
 
-    private static Change ClassifyParameterWrite(string name) => RecordName.IsBookkeeping(name) ? Change.None : Change.Lasts;
+    private static Change ClassifyParameterWrite(string name) => RecordName.IsBookkeeping(name) ? Change.None : Change.Lasting;
 }

@@ -18,9 +18,9 @@ internal sealed class ElasticsearchChanges(WriteNotifier notifier) : DelegatingH
         {
             var parts when parts.Any(HarmlessApis.Contains) => Change.None,
             ["_cluster", "allocation", "explain"] => Change.None,
-            ["_snapshot", .., "_restore" or "_mount"] => Change.Lasts,
+            ["_snapshot", .., "_restore" or "_mount"] => Change.Lasting,
             ["_snapshot" or "_slm", ..] => Change.Prepares,
-            _ => Change.Lasts,
+            _ => Change.Lasting,
         };
     }
 

@@ -9,7 +9,7 @@ internal enum Change
     Prepares,
 
     /// <summary>An API call with a lasting effect on the cluster, its secrets or its infrastructure.</summary>
-    Lasts,
+    Lasting,
 }
 
 /// <summary>

@@ -19,8 +19,8 @@ internal static class CopyRate
     /// <returns>Null when there is no limit.</returns>
     public static long? Of(NodeInfo node, ClusterSettings cluster)
     {
-        var given = cluster.ForNode(node).Explicit(Setting);
-        if (given is not null) return DiskWatermark.Bytes(given) is >= 1 and var bytes ? (long)bytes : null;
+        var configured = cluster.ForNode(node).Explicit(Setting);
+        if (configured is not null) return DiskWatermark.Bytes(configured) is >= 1 and var bytes ? (long)bytes : null;
 
         return ForBandwidth((long)(BandwidthSettings.Min(name => DiskWatermark.Bytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));
     }

@@ -32,5 +32,5 @@ internal sealed record IndexRestoreRequest(string Name, string TargetName, JsonO
 /// <summary>The result of Elasticsearch's search for copies of a shard whose primary is unassigned.</summary>
 /// <param name="IsLost">No node has a current copy.</param>
 /// <param name="IsUndecided">Elasticsearch is still querying the nodes, or is about to start the shard.</param>
-/// <param name="StaleCopyNodes">A node with a readable but stale copy, or null if there is none.</param>
-internal sealed record ShardSearch(int Shard, bool IsLost, bool IsUndecided, string? StaleCopyNodes, string Why);
+/// <param name="StaleCopyNode">A node with a readable but stale copy, or null if there is none.</param>
+internal sealed record PrimaryDiagnosis(int Shard, bool IsLost, bool IsUndecided, string? StaleCopyNode, string Why);

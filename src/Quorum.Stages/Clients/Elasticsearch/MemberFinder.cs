@@ -87,7 +87,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         bool IsSettled()
         {
             var survey = SurveySoFar();
-            return survey.IsSettled && survey.Member is not null && survey.Member.Node != failedNode;
+            return survey.HasFoundMajority && survey.Member is not null && survey.Member.Node != failedNode;
         }
 
         NodeSurvey SurveySoFar()

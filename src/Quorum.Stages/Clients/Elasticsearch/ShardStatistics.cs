@@ -12,7 +12,7 @@ internal sealed record ShardStatistics(
     [property: JsonPropertyName("store")] long? Bytes = null,
     [property: JsonPropertyName("seq_no.max")] long? LastWrite = null)
 {
-    public bool IsBlank => LastWrite is null;
+    public bool LacksStatistics => LastWrite is null;
 }
 
 /// <summary>The recovery source of a shard copy. Elasticsearch discards this information when the copy moves or restarts.</summary>

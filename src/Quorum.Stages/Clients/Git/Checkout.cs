@@ -16,7 +16,7 @@ internal sealed class Checkout(string root)
     public string? Head() => RunGit("rev-parse", "--verify", "--quiet", "HEAD");
 
     /// <summary>Returns why git refuses to read this repository. Null if git reads it, or if there is no git or no repository.</summary>
-    public Problem? Refusal()
+    public Problem? FindGitRefusal()
     {
         if (GitPaths.RepositoryRootOf(root) is not { } repositoryRoot) return null;
         if (GitProgram.Run(root, ["rev-parse", "--git-dir"], Stream.Null) is not { ExitCode: not 0, Errors: var errors }) return null;
@@ -68,7 +68,7 @@ internal sealed class Checkout(string root)
         IsId(commit) ? Number(RunGit("log", "-1", "--no-show-signature", "--format=%ct", commit, "--")) : null;
 
     /// <summary>Counts the commits that <paramref name="to"/> has and <paramref name="from"/> lacks.</summary>
-    public int Count(string from, string to) => (int)(Number(RunGit("rev-list", "--count", $"{from}..{to}", "--")) ?? 0);
+    public int CountCommits(string from, string to) => (int)(Number(RunGit("rev-list", "--count", $"{from}..{to}", "--")) ?? 0);
 
     /// <summary>
     /// Returns the id of a branch's latest commit. It prefers the branch on origin, unless the local branch is ahead of it.
@@ -106,13 +106,13 @@ internal sealed class Checkout(string root)
     /// Returns a short hash of the cluster's files in a commit. The hash stays the same after a squash or rebase that does not change these
     /// files.
     /// </summary>
-    public string FilesOf(string commit) => ShortHash.Of(RunGit(["ls-tree", commit, "--", .. DeployedFolders]) ?? commit);
+    public string FilesHashOf(string commit) => ShortHash.Of(RunGit(["ls-tree", commit, "--", .. DeployedFolders]) ?? commit);
 
     /// <summary>
     /// Returns a hash of the uncommitted edits to the cluster's files. The hash can later identify a commit that contains exactly these
     /// edits.
     /// </summary>
-    public string Edits()
+    public string EditsHash()
     {
         var untracked = Paths(["ls-files", "-z", "--others", "--exclude-standard", "--", .. DeployedFolders]);
         var paths = ChangedBetween("HEAD").Union(untracked).Order(StringComparer.Ordinal).ToList();
@@ -141,8 +141,8 @@ internal sealed class Checkout(string root)
     private static long? Number(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private string[] ChangedBetween(params string[] sides) =>
-        Paths(["--no-optional-locks", "diff", "-z", "--name-only", "--no-renames", "--relative", .. sides, "--", .. DeployedFolders]);
+    private string[] ChangedBetween(params string[] commits) =>
+        Paths(["--no-optional-locks", "diff", "-z", "--name-only", "--no-renames", "--relative", .. commits, "--", .. DeployedFolders]);
 
     private string[] Paths(string[] arguments) => GitProgram.Records(root, arguments);
 

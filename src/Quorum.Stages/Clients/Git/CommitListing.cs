@@ -22,12 +22,14 @@ internal sealed class CommitListing(string repositoryRoot, string commit, Func<s
     {
         _missing.Clear();
         _visited.Clear();
-        if (Find(path, isNeeded: true) is var (real, entry)) Add(real, entry, followsLinks);
+        if (Find(path, isNeeded: true) is var (realPath, entry)) Add(realPath, entry, followsLinks);
         return [.. _missing];
     }
 
     public IEnumerable<string> NamesIn(string folder) =>
-        Find(folder, isNeeded: false) is var (real, entry) ? Children(real, entry, isNeeded: false).Keys : Enumerable.Empty<string>();
+        Find(folder, isNeeded: false) is var (realPath, entry)
+            ? Children(realPath, entry, isNeeded: false).Keys
+            : Enumerable.Empty<string>();
 
     private void Add(string path, TreeEntry entry, bool followsLinks)
     {
@@ -35,7 +37,8 @@ internal sealed class CommitListing(string repositoryRoot, string commit, Func<s
 
         if (entry.Mode == GitMode.Link)
         {
-            if (Find(path, followsLinks) is var (real, target) && (followsLinks || !IsFolder(target))) Add(real, target, followsLinks);
+            if (Find(path, followsLinks) is var (realPath, target) && (followsLinks || !IsFolder(target)))
+                Add(realPath, target, followsLinks);
         }
         else if (IsFolder(entry))
         {

@@ -42,9 +42,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30), StopLimit = TimeSpan.FromSeconds(60);
     // The embedded AWS may first wait ten seconds for the Docker engine.
     private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(15);
-    private static readonly Func<int, TimeSpan> Pauses =
+    private static readonly Func<int, TimeSpan> Backoff =
         Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100));
-    private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5;
+    private const int LogTailLines = 5, PortTakenExitCode = 3, DamagedStateExitCode = 4, FolderErrorExitCode = 5;
     private readonly LocalCloudFolder _folder = new(settings);
 
     /// <summary>
@@ -70,7 +70,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     }
 
     /// <summary>The reason why a new cluster must use simulated nodes. It is passed to the embedded AWS, which reports it.</summary>
-    internal string? Obstacle { get; init; }
+    internal string? SimulationReason { get; init; }
 
     private int Port => settings.LocalPort;
 
@@ -110,7 +110,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
         // When the embedded AWS is restarted, keep its kind of nodes (containers or simulated) instead of detecting Docker again.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
-        await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Backoff, clock).PollsAsync(cancellation))
         {
             try
             {
@@ -126,11 +126,12 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
         if (!process.HasExited)
             throw new StageException(
-                $"The embedded AWS did not respond within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LastLog()}",
+                $"The embedded AWS did not respond within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LogTail()}",
                 $"check {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/log.txt, then run again");
-        var words = (await process.StandardError.ReadToEndAsync(cancellation)).Trim();
-        var exitMessage = $"The embedded AWS stopped with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
-        if (process.ExitCode == TakenCode) throw new PortTakenException(exitMessage);
+        var errorOutput = (await process.StandardError.ReadToEndAsync(cancellation)).Trim();
+        var exitMessage =
+            $"The embedded AWS stopped with exit code {process.ExitCode}: {(errorOutput.Length > 0 ? errorOutput : LogTail())}";
+        if (process.ExitCode == PortTakenExitCode) throw new PortTakenException(exitMessage);
 
         throw new StageException(exitMessage, RemedyFor(process.ExitCode));
     }
@@ -138,8 +139,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     // Returns the advice for an embedded AWS that exited during startup.
     private Remedy RemedyFor(int exitCode)
     {
-        if (exitCode == DamagedCode) return $"run again to start without the damaged part of the state: {Advice.Rerun}";
-        if (exitCode != FolderCode) return "fix the cause above and run again";
+        if (exitCode == DamagedStateExitCode) return $"run again to start without the damaged part of the state: {Advice.Rerun}";
+        if (exitCode != FolderErrorExitCode) return "fix the cause above and run again";
 
         var folder = Path.GetRelativePath(settings.Root, settings.LocalFolder);
         return $"make {folder} writable for this user, or stop the process that is using it; then run again";
@@ -187,7 +188,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 $"{settings.LocalEndpoint}/_quorum/shutdown{(forget ? "?forget=true" : "")}", null, cancellation);
             response.EnsureSuccessStatusCode();
         }
-        catch (HttpRequestException silent) when (silent.StatusCode is null)
+        catch (HttpRequestException failure) when (failure.StatusCode is null)
         {
             // The embedded AWS is already shutting down.
         }
@@ -197,7 +198,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
     private async Task UntilExitedAsync(int pid, CancellationToken cancellation)
     {
-        var wait = new Wait("the embedded AWS to exit", StopLimit, Pauses, clock);
+        var wait = new Wait("the embedded AWS to exit", StopLimit, Backoff, clock);
         if (!await wait.UntilAsync(() => Task.FromResult(LocalMachine.Current.HasExited(pid)), cancellation))
             throw new StageException(
                 $"The embedded AWS (pid {pid}) did not exit within {StopLimit.TotalSeconds:0} s.",
@@ -209,7 +210,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private async Task<LocalCloudHealth?> FindSettledAsync(CancellationToken cancellation)
     {
         LocalCloudHealth? running = null;
-        await new Wait("the embedded AWS to respond or exit", StopLimit, Pauses, clock).UntilAsync(
+        await new Wait("the embedded AWS to respond or exit", StopLimit, Backoff, clock).UntilAsync(
             async () => (running = await FindAsync(cancellation)) is not null || !_folder.IsLocked(), cancellation);
         return running;
     }
@@ -218,7 +219,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     public async Task<LocalCloudHealth?> FindAsync(CancellationToken cancellation) =>
         PortInUse(settings) == Port ? await ReadHealthAsync(cancellation) : null;
 
-    private async Task<LocalCloudHealth?> ReadHealthAsync(CancellationToken cancellation, bool again = true)
+    private async Task<LocalCloudHealth?> ReadHealthAsync(CancellationToken cancellation, bool mayRetry = true)
     {
         try
         {
@@ -226,7 +227,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             var health = await http.GetFromJsonAsync<LocalCloudHealth>(
                 $"{settings.LocalEndpoint}/_quorum/health?baseImages={Uri.EscapeDataString(string.Join(',', settings.BaseImages))}",
                 cancellation);
-            return health?.Folder is { } served && !_folder.IsCopyOf(served) ? health : null;
+            return health?.Folder is { } servedFolder && !_folder.IsCopyOf(servedFolder) ? health : null;
         }
         // An embedded AWS that rejects this folder's access key belongs to another checkout, profile or user.
         catch (HttpRequestException refused)
@@ -235,9 +236,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             return null;
         }
         // A process that is shutting down drops its connections, so try once more.
-        catch (HttpRequestException dropped) when (again && dropped.StatusCode is null)
+        catch (HttpRequestException dropped) when (mayRetry && dropped.StatusCode is null)
         {
-            return await ReadHealthAsync(cancellation, again: false);
+            return await ReadHealthAsync(cancellation, mayRetry: false);
         }
         catch (Exception other)
             when (other is HttpRequestException or System.Text.Json.JsonException or TaskCanceledException
@@ -246,7 +247,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             // After a reboot, unrelated programs may have reused both the recorded process id and the port.
             if (!_folder.IsLocked()) return null;
             throw new StageException(
-                $"The embedded AWS is running, but does not respond on {settings.LocalEndpoint}.{LastLog()}",
+                $"The embedded AWS is running, but does not respond on {settings.LocalEndpoint}.{LogTail()}",
                 $"run again; if there is still no response, first stop the process whose id is in "
                     + $"{Path.GetRelativePath(settings.Root, settings.LocalFolder)}/pid");
         }
@@ -261,7 +262,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             OperatingSystem.IsWindows() ? WindowsStart.CopyOf(programFile, Path.Combine(settings.LocalFolder, "program")) : programFile,
             "serve", "--folder", settings.LocalFolder, "--port", $"{Port}", "--runtime", runtime,
             "--base-images", string.Join(',', settings.BaseImages), "--background",
-            .. Obstacle is null ? [] : new[] { "--obstacle", Obstacle },
+            .. SimulationReason is null ? [] : new[] { "--obstacle", SimulationReason },
         ];
         var start = new ProcessStartInfo(command[0], command[1..])
         {
@@ -286,7 +287,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         return process;
     }
 
-    private string LastLog()
+    private string LogTail()
     {
         var log = Path.Combine(settings.LocalFolder, "log.txt");
         if (!File.Exists(log)) return "";
@@ -295,7 +296,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             // On Windows, a reader must allow the embedded AWS to keep writing.
             using var reader = new StreamReader(new FileStream(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
             var lines = reader.ReadToEnd().Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
-            return $" The end of its log: {string.Join(" | ", lines.TakeLast(LogLines))}";
+            return $" The end of its log: {string.Join(" | ", lines.TakeLast(LogTailLines))}";
         }
         catch (IOException) { return ""; }
     }

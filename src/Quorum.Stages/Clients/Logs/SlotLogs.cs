@@ -14,12 +14,12 @@ public sealed record LogLine(DateTimeOffset At, string Stream, string Text)
 /// <summary>Reads the slots' latest log lines from CloudWatch Logs.</summary>
 public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock clock)
 {
-    private const int MaxPages = 50, TailLines = 200, MostSearchedPages = 500;
+    private const int MaxPages = 50, TailLines = 200, MaxSearchPages = 500;
     /// <summary>
     /// How far back to search for the latest log lines. The shortest period is tried first, because CloudWatch returns the oldest lines
     /// first and the entire period must be read.
     /// </summary>
-    private static readonly TimeSpan[] Windows = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
+    private static readonly TimeSpan[] SearchWindows = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
 
     /// <summary>Returns the last log lines of one task, oldest first.</summary>
     internal async Task<IReadOnlyList<string>> TailAsync(string stream, CancellationToken cancellation)
@@ -44,16 +44,16 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
     public async Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation)
     {
         IReadOnlyList<LogLine> found = [];
-        foreach (var window in Windows)
+        foreach (var window in SearchWindows)
         {
-            found = await LastOfAsync(window, slot, lines, cancellation);
+            found = await LastInWindowAsync(window, slot, lines, cancellation);
             if (found.Count >= lines) break;
         }
 
         return found;
     }
 
-    private async Task<IReadOnlyList<LogLine>> LastOfAsync(TimeSpan window, string? slot, int lines, CancellationToken cancellation)
+    private async Task<IReadOnlyList<LogLine>> LastInWindowAsync(TimeSpan window, string? slot, int lines, CancellationToken cancellation)
     {
         var found = new Queue<LogLine>();
         var request = new FilterLogEventsRequest
@@ -65,7 +65,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         try
         {
             // An empty page with a token is not the end: CloudWatch searches the group piece by piece.
-            for (var page = 0; page < MostSearchedPages; page++)
+            for (var page = 0; page < MaxSearchPages; page++)
             {
                 var response = await logs.FilterLogEventsAsync(request, cancellation);
                 foreach (var each in response.Events ?? [])
@@ -90,7 +90,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         }
         throw new StageException(
             $"Quorum could not read the newest lines of the log group {group}. CloudWatch returns the oldest lines first, "
-                + $"and the last {Words.RoundedDuration(window)} of logs exceed Quorum's limit of {MostSearchedPages} result pages.",
+                + $"and the last {Words.RoundedDuration(window)} of logs exceed Quorum's limit of {MaxSearchPages} result pages.",
             slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read the logs in the CloudWatch console");
     }
 }

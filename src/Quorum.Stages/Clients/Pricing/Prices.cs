@@ -23,17 +23,17 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
     /// <see cref="Source"/> includes the reason.
     /// </summary>
     /// <param name="whyNotQuery">A reason not to call AWS. Cached prices are still used.</param>
-    /// <param name="wire">A handler that replaces request signing and the network.</param>
+    /// <param name="handlerOverride">A handler that replaces request signing and the network.</param>
     public static async Task<Prices> ForAsync(
         QuorumSettings settings,
         IClock clock,
         IReadOnlyCollection<Product> products,
         CancellationToken cancellation,
         string? whyNotQuery = null,
-        HttpMessageHandler? wire = null)
+        HttpMessageHandler? handlerOverride = null)
     {
-        using var list = PriceList.Open(settings, wire);
-        if (list is null)
+        using var priceList = PriceList.Open(settings, handlerOverride);
+        if (priceList is null)
         {
             var isLocal = settings.Cloud == CloudKind.Local;
             var reason = isLocal ? "this profile has no AWS account" : "the AWS Price List is not available for that region";
@@ -73,7 +73,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
             foreach (var product in missing)
             {
                 // WaitAsync enforces the timeout, because the SDK's credential lookup ignores the cancellation token.
-                var monthlyPrice = await list.ReadAsync(product, limit).WaitAsync(limit);
+                var monthlyPrice = await priceList.ReadAsync(product, limit).WaitAsync(limit);
                 knownPrices[product.CacheKey] = new(monthlyPrice, clock.Now);
             }
 

@@ -25,12 +25,12 @@ internal sealed record Product(
     private const string Gp3Filter = "volumeApiName=gp3";
 
     /// <summary>AWS counts a month as this many hours in its own estimates.</summary>
-    private const int HoursAMonth = 730;
+    private const int HoursPerMonth = 730;
 
     public static readonly Product
         VolumeGiB = new(Ec2, "EBS:VolumeUsage.gp3", Gp3Filter, 0.08m),
         VolumeIops = new(Ec2, "EBS:VolumeP-IOPS.gp3", Gp3Filter, 0.005m),
-        VolumeMiBs = new(Ec2, "EBS:VolumeP-Throughput.gp3", Gp3Filter, 0.04m),
+        VolumeThroughput = new(Ec2, "EBS:VolumeP-Throughput.gp3", Gp3Filter, 0.04m),
         NatGateway = new(Ec2, "NatGateway-Hours", "productFamily=NAT Gateway", 0.045m, IsHourly: true),
         PublicAddress = new(Vpc, "PublicIPv4:InUseAddress", "group=VPCPublicIPv4Address", 0.005m, IsHourly: true),
         LoadBalancer = new(
@@ -96,5 +96,5 @@ internal sealed record Product(
         return new(Ec2, $"BoxUsage:{type}", filters, hourly, IsHourly: true);
     }
 
-    public decimal? ToMonthlyPrice(decimal? listPrice) => IsHourly ? listPrice * HoursAMonth : listPrice;
+    public decimal? ToMonthlyPrice(decimal? listPrice) => IsHourly ? listPrice * HoursPerMonth : listPrice;
 }

@@ -64,7 +64,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     /// </summary>
     public IDisposable SuspendForExternalWrites()
     {
-        var suspension = new Suspension(this) { Discards = true };
+        var suspension = new Suspension(this) { DiscardsOnDispose = true };
         Discard();
         return suspension;
     }
@@ -105,11 +105,11 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
             Interlocked.Increment(ref cache._suspensions);
         }
 
-        public bool Discards { get; init; }
+        public bool DiscardsOnDispose { get; init; }
 
         public void Dispose()
         {
-            if (Discards) _readCache.Discard();
+            if (DiscardsOnDispose) _readCache.Discard();
             Interlocked.Decrement(ref _readCache._suspensions);
         }
     }

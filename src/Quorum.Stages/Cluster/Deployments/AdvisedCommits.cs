@@ -14,7 +14,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     private string? CurrentCommit => main.IsWorkflowsCheckout ? null : _checkout.Head();
 
     /// <summary>Returns the commit to check out in order to finish an unfinished deployment.</summary>
-    public DeployedCheckout ToFinish(DeployedCommit unfinished)
+    public DeployedCheckout CheckoutToFinish(DeployedCommit unfinished)
     {
         // The unfinished deployment may have included uncommitted edits, which are needed to finish it. Only the records of the nodes and
         // of the stack mention such edits, so prefer those records to the bare commit id.
@@ -29,7 +29,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
 
     /// <summary>Returns the commits from which the user can redeploy the cluster without introducing new changes.</summary>
     /// <param name="basePart">The record of the deployment to repeat, usually the last deployment of the nodes.</param>
-    public DeployedCheckout ToRepeat(DeployedPart basePart)
+    public DeployedCheckout CheckoutToRedeploy(DeployedPart basePart)
     {
         var stack = deployed.Stack is { Commit: not null } recorded ? recorded : basePart;
         var definitions = deployed.Logins ?? deployed.Definitions;
@@ -46,8 +46,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var commit = FindCommitWithEdits(basePart.Commit!);
         return new(isUnsafe ? null : commit, lacksTheStack ? FindCommitWithEdits(stack.Commit!) : commit)
         {
-            KeepsTheStack = lacksTheStack,
-            CheckoutHasStack = lacksTheStack && _checkout.HeadContains(stack.Commit!.Id),
+            IsStackNewer = lacksTheStack,
+            HasStackCommit = lacksTheStack && _checkout.HeadContains(stack.Commit!.Id),
             CurrentCommit = CurrentCommit,
         };
     }
@@ -66,7 +66,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var isUnfetched = source.Base is null && _checkout.TimeOf(source.Id) is null;
         if (isUnfetched && (_checkout.IsShallow() || !main.IsWorkflowsCheckout)) return source.Id;
 
-        return _checkout.Changes(_checkout.MergeBaseWith(source.Base)).FirstOrDefault(commit => _checkout.FilesOf(commit) == source.Files);
+        return _checkout.Changes(_checkout.MergeBaseWith(source.Base))
+            .FirstOrDefault(commit => _checkout.FilesHashOf(commit) == source.Files);
     }
 
     /// <summary>

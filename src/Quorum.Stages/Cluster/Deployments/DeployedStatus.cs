@@ -12,7 +12,7 @@ namespace Quorum.Cluster.Deployments;
 internal sealed record DeployedStatus(string? Commit, string Text)
 {
     /// <summary>The label of the output line that shows the deployed commit.</summary>
-    public const string Fact = "deployed";
+    public const string FactLabel = "deployed";
 
     private const int MaxChangesNamed = 10;
 
@@ -29,7 +29,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (record.Deployed is { Stack.Commit: null, Rejected: null }) return null;
 
         // A read failure is ignored here, because the command will hit the same failure and report it.
-        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation));
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnfinishedWorkStore.ReadAsync(cancellation));
         return Of(record, unfinishedWork ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
     }
 
@@ -55,19 +55,21 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
         var part = Array.Find(parts, each => each?.Commit is not null);
         var commits = new AdvisedCommits(deployed, root, main);
-        var repairCheckout = unfinished is null ? commits.ToRepeat(part!) : commits.ToFinish(unfinished);
-        if (repairCheckout.KeepsTheStack && stackCommit!.Id != nodesCommit.Id) phrases.Add($"the stack is at commit {stackCommit.Commit}");
+        var repairCheckout = unfinished is null ? commits.CheckoutToRedeploy(part!) : commits.CheckoutToFinish(unfinished);
+        if (repairCheckout.IsStackNewer && stackCommit!.Id != nodesCommit.Id) phrases.Add($"the stack is at commit {stackCommit.Commit}");
         if (unfinished is null) phrases.AddRange(DescribeChangesNotIn(nodesCommit, record));
         if (rollback is not null) phrases.Add(rollback);
 
         var baseCommit = unfinished ?? part!.Commit!;
-        var available = commits.FindFetchableCommit(baseCommit);
-        if (available is null && baseCommit != nodesCommit)
+        var fetchableCommit = commits.FindFetchableCommit(baseCommit);
+        if (fetchableCommit is null && baseCommit != nodesCommit)
             phrases.Add($"cluster/ was deployed from commit {Checkout.ShortId(baseCommit.Id)}, which is not on any branch");
 
-        IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodesCommit
+        IEnumerable<string> distances = fetchableCommit == baseCommit.Id || baseCommit != nodesCommit
             ? DescribeCommitDistances(checkout, nodesCommit.Id, main.Name)
-            : [available is null ? "no branch has that commit" : $"it was squashed or rebased into commit {Checkout.ShortId(available)}"];
+            : [fetchableCommit is null
+                ? "no branch has that commit"
+                : $"it was squashed or rebased into commit {Checkout.ShortId(fetchableCommit)}"];
         return new(nodesCommit.Id, string.Join("; ", phrases.Concat(distances))) { RepairCheckout = repairCheckout, Rollback = rollback };
     }
 
@@ -106,7 +108,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
     }
 
     private static string Distance(Checkout checkout, string from, string to) =>
-        (checkout.Count(from, to), checkout.Count(to, from)) switch
+        (checkout.CountCommits(from, to), checkout.CountCommits(to, from)) switch
         {
             (0, 0) => "at that commit",
             (var ahead, 0) => $"{Words.Count(ahead, "commit")} ahead of {Checkout.ShortId(from)}",

@@ -25,7 +25,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     {
         get
         {
-            var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+            var variable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
             return variable("GITHUB_RUN_ID") is [_, ..] run ? $"{variable("GITHUB_ACTOR")} in GitHub run {run}" : Environment.UserName;
         }
     }

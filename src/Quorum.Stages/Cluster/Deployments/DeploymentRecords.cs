@@ -6,9 +6,9 @@ namespace Quorum.Cluster.Deployments;
 
 /// <summary>The list of deployments as it was read, with what the next write needs to know.</summary>
 /// <param name="Commit">The value of the SSM parameter <c>roll/deployed-commit</c>.</param>
-internal sealed record StoredRecords(DeploymentRecord Record, LegacyRecord Fields, string? Commit, int Writes)
+internal sealed record StoredRecords(DeploymentRecord Record, LegacyRecord Legacy, string? Commit, int Writes)
 {
-    public int NextNumber => (Fields.History?.Last ?? 0) + 1;
+    public int NextNumber => (Legacy.History?.Last ?? 0) + 1;
 }
 
 /// <summary>Reads and writes the list of deployments. This is the only class that writes the records which older releases read.</summary>
@@ -24,8 +24,8 @@ internal sealed class DeploymentRecords(RecordStore records)
         if (legacy is null) return await ReadWithoutLegacyFieldsAsync(commit, cancellation);
 
         legacy = WithOldReleaseCommit(legacy, commit);
-        if (legacy.History is not { } pointer) return Combine(legacy, new(), commit, damage: null);
-        if (await _history.ReadAsync(pointer, cancellation) is { } stored) return Combine(legacy, stored, commit, damage: null);
+        if (legacy.History is not { } pointer) return Combine(legacy, new(), commit, damageMessage: null);
+        if (await _history.ReadAsync(pointer, cancellation) is { } stored) return Combine(legacy, stored, commit, damageMessage: null);
 
         var fallbackCopy = await _history.FindNewestReadableCopyAsync(pointer.Copy, cancellation);
         var salvaged = fallbackCopy?.History ?? new();
@@ -35,14 +35,14 @@ internal sealed class DeploymentRecords(RecordStore records)
             salvaged = salvaged with { Entries = null, RollbackPoint = null };
 
         legacy = legacy with { History = pointer with { Copy = fallbackCopy?.Copy ?? pointer.Copy } };
-        return Combine(legacy, salvaged, commit, DamageOf($"{RecordName.History}/{pointer.Copy}", isLost: fallbackCopy is null));
+        return Combine(legacy, salvaged, commit, DescribeDamage($"{RecordName.History}/{pointer.Copy}", isLost: fallbackCopy is null));
     }
 
     /// <param name="commit">The last deployed commit, which is all that releases before 1.3.0 read.</param>
     public async Task WriteAsync(StoredRecords present, DeploymentRecord next, string? commit, CancellationToken cancellation)
     {
-        var pointer = await _history.WriteAsync(StoredHistory.Of(next, present.Writes + 1), present.Fields.History, cancellation);
-        var legacy = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = present.Fields.Mirrored };
+        var pointer = await _history.WriteAsync(StoredHistory.Of(next, present.Writes + 1), present.Legacy.History, cancellation);
+        var legacy = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = present.Legacy.Mirrored };
         var isNewCommit = commit is not null && commit != present.Commit;
         if (isNewCommit) legacy = legacy with { Mirrored = [ShortHash.Of(present.Commit ?? ""), ShortHash.Of(commit!)] };
 
@@ -56,19 +56,19 @@ internal sealed class DeploymentRecords(RecordStore records)
         {
             var pointer = new HistoryPointer(copy, Chunks: 0, Hash: "", stored.LastNumber());
             var legacy = LegacyRecord.Of(HistoryReplay.Of(entries)) with { History = pointer, Mirrored = [ShortHash.Of(commit ?? "")] };
-            return Combine(legacy, stored, commit, DamageOf(RecordName.Deployed, isLost: false));
+            return Combine(legacy, stored, commit, DescribeDamage(RecordName.Deployed, isLost: false));
         }
 
-        var lost = Combine(WithOldReleaseCommit(new(), commit), new(), commit, DamageOf(RecordName.Deployed, isLost: true));
+        var lost = Combine(WithOldReleaseCommit(new(), commit), new(), commit, DescribeDamage(RecordName.Deployed, isLost: true));
         return lost with { Record = new(lost.Record.Deployed with { IsDamaged = true }, lost.Record.History) };
     }
 
-    private static StoredRecords Combine(LegacyRecord legacy, StoredHistory stored, string? commit, string? damage)
+    private static StoredRecords Combine(LegacyRecord legacy, StoredHistory stored, string? commit, string? damageMessage)
     {
         var entries = stored.Entries ?? stored.Deployments;
         if (!legacy.MatchesReplayedState(HistoryReplay.Of(entries))) entries = new HistoryRebuilder(legacy, stored).Entries();
 
-        var history = new DeploymentHistory { Entries = entries, Manifests = stored.Manifests, Damage = damage };
+        var history = new DeploymentHistory { Entries = entries, Manifests = stored.Manifests, Damage = damageMessage };
         return new(new(HistoryReplay.Of(entries), history), legacy, commit, stored.Writes);
     }
 
@@ -90,7 +90,8 @@ internal sealed class DeploymentRecords(RecordStore records)
         };
     }
 
-    private string DamageOf(string record, bool isLost) => $"the record {records.ParameterOf(record)} in SSM is damaged, so " + (isLost
-        ? "the earlier deployments are not known. The next deployment begins a new history"
-        : "Quorum uses a copy of the history, which may lack the last update. The next deployment repairs the record");
+    private string DescribeDamage(string record, bool isLost) =>
+        $"the record {records.ParameterOf(record)} in SSM is damaged, so " + (isLost
+            ? "the earlier deployments are not known. The next deployment begins a new history"
+            : "Quorum uses a copy of the history, which may lack the last update. The next deployment repairs the record");
 }

@@ -11,7 +11,7 @@ internal static class HistoryExtensions
     extension(StageContext context)
     {
         public DeployedStore Deployed =>
-            context.Part(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
+            context.GetOrCreate(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
 
         public PartJournal Journal => new(context.Deployed, context.Settings);
 
@@ -70,7 +70,7 @@ internal static class HistoryExtensions
         public async Task<ProvisionedCluster> AnnounceDeployedClusterAsync()
         {
             var cluster = await run.DeployedClusterAsync();
-            if (run.Results.Of<DeployedStatus>() is { } status) run.Output.Say($"{DeployedStatus.Fact}: {status.Text}");
+            if (run.Results.Of<DeployedStatus>() is { } status) run.Output.Say($"{DeployedStatus.FactLabel}: {status.Text}");
             return cluster;
         }
     }

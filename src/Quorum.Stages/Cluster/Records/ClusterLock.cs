@@ -73,7 +73,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     /// <exception cref="TransientPortException">Another run may have taken over the lock.</exception>
     public async Task RequireLeaseAsync()
     {
-        var lease = await _heldLock.Lock.TermAsync();
+        var lease = await _heldLock.Lock.EnsureLeaseAsync();
         lease.ThrowIfStale();
     }
 
@@ -82,7 +82,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         _holdCount--;
         if (_holdCount > 0) return;
 
-        context.Aws.Permit = null;
+        context.Aws.GetLockCheck = null;
         _heldLock.End.SetResult();
         await _heldLock.Heartbeats;
         await _heldLock.Lock.ReleaseAsync();
@@ -93,8 +93,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         var policy = RollPolicies.For(context.Settings);
         var rollLock = new RollLock(context.Store, _owner, context.PlainClock, policy, NoEvents.Instance)
         {
-            WhenLost = OnLockLost,
-            WhenWaiting = holder => context.Say(
+            OnLost = OnLockLost,
+            OnWaiting = holder => context.Say(
                 $"Waiting for the lock that {holder} holds. "
                     + $"If that run has died, the lock expires within {Durations.Text(policy.Lock.Expiry)}."),
         };
@@ -102,7 +102,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 
         var releaseSignal = new TaskCompletionSource();
         _heldLock = (rollLock, releaseSignal, rollLock.KeepDuringAsync(releaseSignal.Task));
-        context.Aws.Permit = GetLeaseCheckAsync;
+        context.Aws.GetLockCheck = GetLeaseCheckAsync;
         await AwaitHandoverAsync(rollLock.FormerHolderEnded);
 
         // Discard cached values, because the previous lock holder may have changed anything.
@@ -124,7 +124,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 
     private async Task<Action?> GetLeaseCheckAsync()
     {
-        var lease = await _heldLock.Lock.TermAsync();
+        var lease = await _heldLock.Lock.EnsureLeaseAsync();
         return lease.ThrowIfStale;
     }
 

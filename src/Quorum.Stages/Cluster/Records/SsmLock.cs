@@ -66,7 +66,7 @@ internal sealed class SsmLock(RecordStore records)
     }
 
     /// <returns>The last valid lock value, and the number and time of the newest version (0 and null without a parameter).</returns>
-    private async Task<(LockText Held, long Version, DateTimeOffset? WrittenAt)> ReadAsync(CancellationToken cancellation)
+    private async Task<(LockText Current, long Version, DateTimeOffset? WrittenAt)> ReadAsync(CancellationToken cancellation)
     {
         var newest = await records.FindAsync(RecordName.Lock, cancellation);
         var current = Parse(newest);

@@ -13,7 +13,7 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
     internal const string PermissionsKey = "quorum_rights";
 
     /// <summary>The Kibana privileges of a read-only user. The user may create data views, because Discover needs one.</summary>
-    internal static JsonObject InKibana => new()
+    internal static JsonObject KibanaPrivileges => new()
     {
         ["application"] = "kibana-.kibana",
         ["privileges"] = new JsonArray(
@@ -29,13 +29,13 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
     /// <summary>Body of <c>PUT /_security/role/&lt;name&gt;</c>.</summary>
     public JsonObject ToJson()
     {
-        var body = OnTheCluster();
-        if (UsesKibana) body["applications"] = new JsonArray(InKibana);
+        var body = BodyWithoutKibana();
+        if (UsesKibana) body["applications"] = new JsonArray(KibanaPrivileges);
         if (PermissionsMark is not null) body["metadata"]![PermissionsKey] = PermissionsMark;
         return body;
     }
 
-    private JsonObject OnTheCluster() => JsonSerializer.SerializeToNode(new
+    private JsonObject BodyWithoutKibana() => JsonSerializer.SerializeToNode(new
     {
         cluster = Cluster,
         indices = Indices.Select(index => new
@@ -56,20 +56,20 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
 public static class ClusterRoles
 {
     /// <summary>The pattern of the indices that Quorum creates for its test writes and test restores.</summary>
-    private const string OwnIndices = "quorum-*";
+    private const string OwnIndexPattern = "quorum-*";
 
     // The monitor privilege and the pending tasks action are avoided. Both allow listing running tasks, which can expose documents that are
     // being written.
-    private static readonly string[] Measuring =
+    private static readonly string[] MetricsActions =
     [
         "cluster:monitor/health", "cluster:monitor/state", "cluster:monitor/nodes/info", "cluster:monitor/nodes/stats",
         "cluster:monitor/allocation/stats", // the node stats API calls this on the user's behalf
         "cluster:monitor/xpack/ssl/certificates/get",
     ];
 
-    private static readonly string[] Monitoring =
+    private static readonly string[] MonitorActions =
     [
-        .. Measuring,
+        .. MetricsActions,
         "cluster:monitor/main", "cluster:monitor/xpack/info", "cluster:monitor/xpack/license/get",
         "cluster:monitor/settings", "cluster:monitor/allocation/explain",
         "cluster:monitor/fetch/health/info", // the health report API calls this on the user's behalf
@@ -85,7 +85,7 @@ public static class ClusterRoles
     ];
 
     // These actions are needed to compare the cluster with the cluster/ folder. None returns a password or a password hash.
-    private static readonly string[] ReadingDefinitions =
+    private static readonly string[] ReadDefinitionActions =
     [
         "indices:admin/index_template/get", "indices:admin/template/get", "cluster:admin/component_template/get",
         "cluster:admin/ingest/pipeline/get", "cluster:admin/xpack/security/role/get", "cluster:admin/xpack/security/user/get",
@@ -93,10 +93,10 @@ public static class ClusterRoles
     ];
 
     // This action is needed to read when API keys expire. It returns neither a key nor its hash.
-    private const string ListingKeys = "cluster:admin/xpack/security/api_key/get";
+    private const string ListApiKeysAction = "cluster:admin/xpack/security/api_key/get";
 
     // The view_index_metadata privilege is avoided. It includes the validate query API, which can expose field values.
-    private static readonly string[] MonitoringIndices =
+    private static readonly string[] IndexMonitorActions =
     [
         "monitor", // to read shard locations, replica counts and wait_for_active_shards
         "indices:admin/ilm/explain", // to read each index's lifecycle step
@@ -120,7 +120,7 @@ public static class ClusterRoles
     ];
 
     // The manage privilege is avoided. It includes rollover and clone, which could create an index outside quorum-*.
-    private static readonly string[] Proving =
+    private static readonly string[] WriteProofActions =
     [
         "indices:data/read/*", "write", "auto_configure",
         "indices:admin/create", "indices:admin/delete", "indices:admin/refresh", "indices:admin/settings/update",
@@ -131,30 +131,32 @@ public static class ClusterRoles
         // This role runs rolls, verifies writes and takes snapshots.
         (ClusterUse.Deploy, new(
             "quorum_deploy",
-            [.. Monitoring, .. ReadingDefinitions, .. Deploying],
+            [.. MonitorActions, .. ReadDefinitionActions, .. Deploying],
             [
-                new("*", [.. MonitoringIndices, "indices:admin/flush"], Restricted: true), // a flush shortens recovery after a restart
-                new(OwnIndices, Proving),
+                new("*", [.. IndexMonitorActions, "indices:admin/flush"], Restricted: true), // a flush shortens recovery after a restart
+                new(OwnIndexPattern, WriteProofActions),
             ])),
         // This role runs the smoke test and Status in production. It cannot change anything or read documents.
         (ClusterUse.Smoke, new(
-            "quorum_smoke", [.. Monitoring, .. ReadingDefinitions, ListingKeys], [new("*", MonitoringIndices, Restricted: true)])),
+            "quorum_smoke",
+            [.. MonitorActions, .. ReadDefinitionActions, ListApiKeysAction],
+            [new("*", IndexMonitorActions, Restricted: true)])),
         // The restore drill has its own role, because it must read the team's documents to compare a restored index with the original.
         (ClusterUse.Drill, new(
             "quorum_drill",
             [
-                .. Monitoring,
+                .. MonitorActions,
                 "cluster:admin/snapshot/restore", // to restore one index under another name
                 "cluster:admin/snapshot/create", "cluster:admin/snapshot/delete", // for a temporary snapshot of a changed index
             ],
             [
                 // RestoreDrill needs the refresh privilege to see a live index's latest writes when it compares that index with a restored
                 // copy.
-                new("*", [.. MonitoringIndices, "indices:data/read/*", "indices:admin/refresh"]),
-                new(OwnIndices, ["indices:admin/delete"]),
+                new("*", [.. IndexMonitorActions, "indices:data/read/*", "indices:admin/refresh"]),
+                new(OwnIndexPattern, ["indices:admin/delete"]),
             ])),
         // The metrics role has minimal privileges, because every slot's instance can read the metrics user's password.
-        (ClusterUse.Metrics, new("quorum_metrics", [.. Measuring, "cluster:admin/snapshot/get"], [])),
+        (ClusterUse.Metrics, new("quorum_metrics", [.. MetricsActions, "cluster:admin/snapshot/get"], [])),
     ];
 
     /// <summary>

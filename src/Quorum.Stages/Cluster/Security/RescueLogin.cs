@@ -9,7 +9,7 @@ namespace Quorum.Cluster.Security;
 internal sealed class RescueLogin(SecretStore store, SecretNames names)
 {
     /// <summary>These are the values that Elasticsearch's own <c>pbkdf2</c> uses.</summary>
-    private const int Rounds = 10_000, SaltBytes = 32, KeyBytes = 32;
+    private const int Pbkdf2Iterations = 10_000, SaltBytes = 32, KeyBytes = 32;
 
     private const string Prefix = "quorum-rescue-";
 
@@ -80,7 +80,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
     private static string Hash(string password)
     {
         var salt = RandomNumberGenerator.GetBytes(SaltBytes);
-        var key = Rfc2898DeriveBytes.Pbkdf2(password, salt, Rounds, HashAlgorithmName.SHA512, KeyBytes);
-        return $"{{PBKDF2}}{Rounds}${Convert.ToBase64String(salt)}${Convert.ToBase64String(key)}";
+        var key = Rfc2898DeriveBytes.Pbkdf2(password, salt, Pbkdf2Iterations, HashAlgorithmName.SHA512, KeyBytes);
+        return $"{{PBKDF2}}{Pbkdf2Iterations}${Convert.ToBase64String(salt)}${Convert.ToBase64String(key)}";
     }
 }

@@ -16,7 +16,7 @@ namespace Quorum.Cluster.Slots;
 internal sealed class ClusterReader(
     ElasticsearchClient client, Goal goal, ConcurrentDictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
 {
-    private readonly List<string> _missing = [];
+    private readonly List<string> _missingData = [];
 
     public PolledSettings Settings { get; init; } = new();
 
@@ -32,48 +32,49 @@ internal sealed class ClusterReader(
     }
 
     /// <inheritdoc cref="IElasticsearchPort.ReadSuppressionAsync"/>
-    public async Task<ClusterSnapshot> ReadSuppressionAsync(ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
+    public async Task<ClusterSnapshot> ReadSuppressionAsync(
+        ClusterSnapshot unreadableSnapshot, bool withAllocation, CancellationToken cancellation)
     {
         // Without an elected master, requests for the shutdown records and the allocation setting would time out, so skip them.
-        if (await client.WhyAwayAsync(cancellation) is not null) return unread;
+        if (await client.WhyAwayAsync(cancellation) is not null) return unreadableSnapshot;
 
-        return unread with
+        return unreadableSnapshot with
         {
-            ShutdownRecords = RecordsOf(await Optional("node shutdown", client.ShutdownsAsync(cancellation))),
-            Allocation = withAllocation ? (await client.SettingsAsync(cancellation)).Allocation : unread.Allocation,
+            ShutdownRecords = RecordsOf(await ReadOptional("node shutdown", client.ShutdownsAsync(cancellation))),
+            Allocation = withAllocation ? (await client.SettingsAsync(cancellation)).Allocation : unreadableSnapshot.Allocation,
         };
     }
 
     private async Task<ClusterSnapshot> ReadOnceAsync(CancellationToken cancellation)
     {
-        _missing.Clear();
+        _missingData.Clear();
         // The requests are sent concurrently, so that the responses describe nearly the same moment.
         var healthRead = client.MastersHealthAsync(cancellation);
         var nodesRead = client.NodeListAsync(cancellation);
         var tableRead = table.ReadAsync(client, goal, cancellation);
         var settingsRead = Settings.ReadAsync(client, at, cancellation);
-        var statsRead = Optional("disk", client.StatsAsync(cancellation)!);
-        var shutdownsRead = Optional("node shutdown", client.ShutdownsAsync(cancellation));
+        var statsRead = ReadOptional("disk", client.StatsAsync(cancellation)!);
+        var shutdownsRead = ReadOptional("node shutdown", client.ShutdownsAsync(cancellation));
         var snapshots = client.RunningSnapshotsAsync(cancellation);
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots);
-        var ((health, reachedMaster), (layout, shards, gaveTable)) = (await healthRead, await tableRead);
-        var (nodes, total) = await nodesRead;
+        var ((health, reachedMaster), (layout, shards, tableNode)) = (await healthRead, await tableRead);
+        var (nodes, nodeCount) = await nodesRead;
         var settings = (await settingsRead).ForNode(nodes, layout.Master);
         var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
-        var answers = new ClusterResponses(
+        var responses = new ClusterResponses(
             [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
-            [total, health.NumberOfNodes, layout.NumberOfNodes])
+            [nodeCount, health.NumberOfNodes, layout.NumberOfNodes])
         {
-            IsTableConfirmed = gaveTable == reachedMaster,
+            IsTableConfirmed = tableNode == reachedMaster,
         };
-        if (answers.Disagreement is { } why) return ClusterSnapshot.Unreachable(at, why, goal.Slots.Length);
+        if (responses.Disagreement is { } why) return ClusterSnapshot.Unreachable(at, why, goal.Slots.Length);
 
-        var views = Views(nodes, stats, settings);
+        var views = NodeViews(nodes, stats, settings);
         var (voters, foreign, absent) = Voters(voting.LastCommitted, views);
         return new ClusterSnapshot
         {
             At = at,
-            Missing = [.. _missing.Order(StringComparer.Ordinal)],
+            Missing = [.. _missingData.Order(StringComparer.Ordinal)],
             // Shutdown records are not used with mixed major versions, because a 7.x master may reject them even if a newer node has the
             // API.
             ShutdownRecordsUsable = shutdowns is not null
@@ -98,11 +99,11 @@ internal sealed class ClusterReader(
             ConfiguredFilters = [.. settings.NodeConfigFilters],
             ExclusionsNeedRepair = settings.Exclusions.NeedRepair,
             RecoveryLimits = settings.RecoveryLimits,
-            MostPerNode = ShardTable.Limit(settings.Effective($"cluster.{ShardTable.MostPerNode}")),
+            MostPerNode = ShardTable.ParseLimit(settings.Effective($"cluster.{ShardTable.ShardLimitSetting}")),
             SnapshotsInFlight = (await snapshots).Count,
-            Unsaved = Unsaved(await snapshots),
+            Unsaved = UnsavedShardsOf(await snapshots),
             Backups = [.. (await snapshots).Where(each => each is { IsBackup: true, HasFailures: false }).Select(each => each.Name)],
-            UnsavedWithoutBackups = Unsaved([.. (await snapshots).Where(each => !each.IsBackup)]),
+            UnsavedWithoutBackups = UnsavedShardsOf([.. (await snapshots).Where(each => !each.IsBackup)]),
             Shrinking = [.. layout.IlmSteps.Where(each => IlmWork.IsShrinking(each.Action, each.Step)).Select(each => each.Index)],
         };
     }
@@ -113,10 +114,10 @@ internal sealed class ClusterReader(
             record.NodeId, slotOfId.GetValueOrDefault(record.NodeId, ClusterSnapshot.Foreign), record.Type, record.Reason)),
     ];
 
-    private static HashSet<(string, int)>? Unsaved(IReadOnlyList<RunningSnapshot> snapshots) =>
+    private static HashSet<(string, int)>? UnsavedShardsOf(IReadOnlyList<RunningSnapshot> snapshots) =>
         snapshots.Any(snapshot => snapshot.UnsavedShards is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.UnsavedShards!)];
 
-    private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, ClusterSettings settings)
+    private NodeView?[] NodeViews(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, ClusterSettings settings)
     {
         var low = DiskWatermark.Low(settings);
         var views = new NodeView?[goal.Slots.Length];
@@ -151,22 +152,22 @@ internal sealed class ClusterReader(
     }
 
     /// <summary>Reads data that a roll can do without, and notes the data as missing if the request fails.</summary>
-    private async Task<T?> Optional<T>(string what, Task<T?> read) where T : class
+    private async Task<T?> ReadOptional<T>(string what, Task<T?> read) where T : class
     {
         try
         {
             if (await read is { } found) return found;
-            Note("this cluster lacks this optional API, so Quorum continues without it");
+            RecordMissing("this cluster lacks this optional API, so Quorum continues without it");
         }
         catch (ElasticsearchException e) when ((int?)e.Status is >= 400 and < 500 or 501)
         {
-            Note(e.Message);
+            RecordMissing(e.Message);
         }
         return null;
 
-        void Note(string why)
+        void RecordMissing(string why)
         {
-            lock (_missing) _missing.Add($"{what}: {why}");
+            lock (_missingData) _missingData.Add($"{what}: {why}");
         }
     }
 }

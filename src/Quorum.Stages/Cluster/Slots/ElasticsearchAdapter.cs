@@ -22,7 +22,7 @@ public sealed class ElasticsearchAdapter(
 {
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
 
-    private static readonly TimeSpan StatusPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan SnapshotStatusBackoff = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
     private readonly ShardTable _table = new();
@@ -32,7 +32,7 @@ public sealed class ElasticsearchAdapter(
     private DateTimeOffset _statusFailedAt;
 
     /// <summary>Reads shard sizes and tiers while slots are being removed or change roles. Null for an ordinary roll.</summary>
-    internal ShardNeeds? Needs { get; init; }
+    internal ShardSizeReader? SizeReader { get; init; }
 
     /// <summary>
     /// An optional function that returns a slot's address from its name, or null if the slot has no address. Without this function, the
@@ -49,7 +49,7 @@ public sealed class ElasticsearchAdapter(
             if (nodes.Count == 0) return ClusterSnapshot.Unreachable(at, "no slot has an instance with an IP address", goal.Slots.Length);
             if (_client is null || !nodes.SequenceEqual(_nodes)) (_nodes, _client) = (nodes, connect(nodes));
             var cluster = await ReadAsync(_client, goal, at, cancellation);
-            return Needs is null ? cluster : await Needs.AddAsync(cluster, ecs, _client, cancellation);
+            return SizeReader is null ? cluster : await SizeReader.AddAsync(cluster, ecs, _client, cancellation);
         }
         catch (Exception e) when (e is ElasticsearchException or TransientPortException)
         {
@@ -175,7 +175,7 @@ public sealed class ElasticsearchAdapter(
     private async Task<IReadOnlyList<SnapshotProgress>> ProgressOfAsync(
         IReadOnlyList<RunningSnapshot> running, ElasticsearchClient client, CancellationToken cancellation)
     {
-        if (running is [] || clock.Now - _statusFailedAt < StatusPause) return [];
+        if (running is [] || clock.Now - _statusFailedAt < SnapshotStatusBackoff) return [];
 
         try
         {

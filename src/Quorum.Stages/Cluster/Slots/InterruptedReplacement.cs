@@ -10,7 +10,7 @@ namespace Quorum.Cluster.Slots;
 /// </summary>
 internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Policy policy, IClock clock)
 {
-    private Goal PresentGoal => site.Present;
+    private Goal PresentGoal => site.PresentGoal;
 
     public async Task FinishAsync(CancellationToken cancellation)
     {

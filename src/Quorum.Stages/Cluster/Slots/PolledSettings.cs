@@ -17,8 +17,8 @@ internal sealed class PolledSettings
         if (_last is var (cached, readAt) && now - readAt < DefaultsCacheTime)
         {
             // A default can depend on another setting, so any changed setting invalidates the cached defaults.
-            var given = await client.SettingsAsync(withDefaults: false, cancellation);
-            if (given.Persistent.SequenceEqual(cached.Persistent) && given.Transient.SequenceEqual(cached.Transient)) return cached;
+            var current = await client.SettingsAsync(withDefaults: false, cancellation);
+            if (current.Persistent.SequenceEqual(cached.Persistent) && current.Transient.SequenceEqual(cached.Transient)) return cached;
         }
 
         var settings = await client.SettingsAsync(cancellation);

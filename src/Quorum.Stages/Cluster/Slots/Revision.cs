@@ -25,7 +25,7 @@ internal sealed class Revision(TaskDefinition definition)
     public Dictionary<string, long> Secrets => AllSecretVersions.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
 
     /// <summary>The ARN of the parameter with the node's certificate. It is null without TLS.</summary>
-    public string? Certificate => Container.Secrets?.Find(secret => secret.Name == TaskSecrets.CertificateVariable)?.ValueFrom;
+    public string? CertificateArn => Container.Secrets?.Find(secret => secret.Name == TaskSecrets.CertificateVariable)?.ValueFrom;
 
     public string? Renewal => Container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.RenewalLabel);
 
@@ -53,7 +53,8 @@ internal sealed class Revision(TaskDefinition definition)
     public Revision AdaptTo(Revision present)
     {
         var currentContainer = present.Container;
-        var copy = WithVariablesOf(present, name => DependsOnInfrastructure(name) || (Version == present.Version && NeedsAVersion(name)));
+        var copy = WithVariablesOf(
+            present, name => DependsOnInfrastructure(name) || (Version == present.Version && IsVersionSpecific(name)));
         copy.Definition.Volumes = present.Definition.Volumes;
         copy.Definition.TaskRoleArn = present.Definition.TaskRoleArn;
         copy.Definition.ExecutionRoleArn = present.Definition.ExecutionRoleArn;
@@ -139,7 +140,7 @@ internal sealed class Revision(TaskDefinition definition)
     /// Returns true for an environment variable that only some Elasticsearch versions support. A rollback copies such a variable from the
     /// current task definition to the previous one only if both use the same version.
     /// </summary>
-    private static bool NeedsAVersion(string variable) =>
+    private static bool IsVersionSpecific(string variable) =>
         variable is SlotBandwidth.EnvironmentVariable or ReadinessPort.Setting or ReadinessPort.FileSettingsVariable;
 
     private static bool IsGroupVariable(string variable) =>

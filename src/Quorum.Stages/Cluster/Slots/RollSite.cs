@@ -15,10 +15,10 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>What a roll needs from AWS: where the slots are, and which revision each should have.</summary>
-/// <param name="named">Gives the slots whose names may be looked up.</param>
+/// <param name="getSlotsWithDns">Gives the slots whose names may be looked up.</param>
 internal sealed class RollSite(
     AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock,
-    Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> named)
+    Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> getSlotsWithDns)
 {
     private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
     private readonly TaskDefinitions _definitions = new(aws.Ecs, new(aws.Ecs, settings.EcsClusterName));
@@ -33,7 +33,7 @@ internal sealed class RollSite(
     public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, Shape? shape = null) =>
         new(NodesAsync, connect, clock)
         {
-            Needs = shape is null ? null : new(shape),
+            SizeReader = shape is null ? null : new(shape),
             AddressOf = async (name, cancellation) =>
                 (await NodesAsync(infra.Slots.Where(slot => slot.Name == name), cancellation)).SingleOrDefault(),
         };
@@ -41,10 +41,12 @@ internal sealed class RollSite(
     /// <param name="version">Of Elasticsearch, in the image.</param>
     /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
     /// <param name="renewal">For a plan: the renewal of the certificates that the deployment would note first.</param>
-    /// <param name="types">The instance type that a slot's task is made for. Without one, it fits the present and the next type.</param>
+    /// <param name="instanceTypes">
+    /// The instance type that a slot's task is made for. Without one, it fits the present and the next type.
+    /// </param>
     public Task<Goal> GoalAsync(
         PushedImage image, string version, bool register, CancellationToken cancellation, string? renewal = null,
-        IReadOnlyDictionary<string, string>? types = null) => AwsFailures.Explain(
+        IReadOnlyDictionary<string, string>? instanceTypes = null) => AwsFailures.Explain(
         "The task definitions could not be registered", "ecs:*TaskDefinition, ssm:*Parameter, iam:PassRole", async () =>
     {
         if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
@@ -54,13 +56,14 @@ internal sealed class RollSite(
         var keystore = await KeystoreAsync(parsed, cancellation);
         var spec = new TaskDefinitionSpec(
             settings with { ElasticsearchVersion = version }, infra, image, new TaskSecrets(infra, tls) { Keystore = keystore });
-        var current = await CurrentAsync(cancellation);
+        var current = await CurrentRevisionsAsync(cancellation);
         var addresses = settings.Cloud == CloudKind.Local ? await AddressesAsync(cancellation) : [];
-        var instances = await TypesAsync(cancellation);
+        var typesBySlot = await InstanceTypesAsync(cancellation);
         var revisions = await ConcurrentReads.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
         {
             // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
-            var type = types?.GetValueOrDefault(slot.Name) ?? TaskDefinitionSpec.Smallest([slot.InstanceType, .. instances[slot.Name]]);
+            var type = instanceTypes?.GetValueOrDefault(slot.Name)
+                ?? TaskDefinitionSpec.Smallest([slot.InstanceType, .. typesBySlot[slot.Name]]);
             var wanted = spec.For(slot with { InstanceType = type }, slot.Address ?? addresses.GetValueOrDefault(slot.Name));
             return (slot, wanted, await _definitions.FindAsync(wanted, current.GetValueOrDefault(slot.Name), cancellation));
         }, cancellation);
@@ -79,7 +82,7 @@ internal sealed class RollSite(
     {
         var keystore = await KeystoreAsync(ElasticsearchVersion.Parse(settings.ElasticsearchVersion), cancellation);
         var changed = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var revision in (await CurrentAsync(cancellation)).Values)
+        foreach (var revision in (await CurrentRevisionsAsync(cancellation)).Values)
         {
             var variables = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Environment;
             changed.UnionWith(keystore.ChangedSince(variables?.Find(variable => variable.Name == SecureSettings.Variable)?.Value));
@@ -92,7 +95,7 @@ internal sealed class RollSite(
         SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), new(infra.ParameterPath, infra.ClusterName), version, cancellation);
 
     /// <summary>A goal that changes nothing, for observing the cluster.</summary>
-    public Goal Present { get; } = new(
+    public Goal PresentGoal { get; } = new(
         infra.ClusterName,
         infra.Slots.Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", ElasticsearchVersion.Unknown)
         {
@@ -106,29 +109,30 @@ internal sealed class RollSite(
         AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
     {
         var revisions = new Dictionary<string, string>();
-        foreach (var (slot, revision) in await CurrentAsync(cancellation))
+        foreach (var (slot, revision) in await CurrentRevisionsAsync(cancellation))
             revisions[slot] = await _definitions.WithCertificatesAsync(revision, new(infra, tls), slot, renewal, cancellation);
 
         return revisions;
     });
 
     /// <summary>These slots with a copy of their present revision, and all others as they are.</summary>
-    /// <param name="restart">Tells this restart from any other. A slot that runs its copy is done.</param>
-    public Task<Goal> RestartGoalAsync(SlotSet slots, string restart, bool register, CancellationToken cancellation) => AwsFailures.Explain(
+    /// <param name="restartId">Tells this restart from any other. A slot that runs its copy is done.</param>
+    public Task<Goal> RestartGoalAsync(
+        SlotSet slots, string restartId, bool register, CancellationToken cancellation) => AwsFailures.Explain(
         "The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
     {
-        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
-        if (Present.All.Where(slot => !now[slot].Exists) is { IsEmpty: false } missing)
-            throw new StageException($"Nothing was restarted, because ECS has no service for {Present.Names(missing)}.", Advice.Deploy);
+        var services = (await Ecs.ReadAsync(PresentGoal, cancellation)).Slots;
+        if (PresentGoal.All.Where(slot => !services[slot].Exists) is { IsEmpty: false } missing)
+            throw new StageException($"Nothing was restarted, because ECS has no service for {PresentGoal.Names(missing)}.", Advice.Deploy);
 
         var goal = new List<RollSlot>();
-        foreach (var (index, slot) in Present.Slots.Index())
+        foreach (var (index, slot) in PresentGoal.Slots.Index())
         {
-            var revision = now[index].TaskDefinition!;
+            var revision = services[index].TaskDefinition!;
             var copy = slots.Contains(index)
-                ? await _definitions.ForRestartAsync(revision, infra.ClusterName, slot.Name, restart, register, cancellation)
+                ? await _definitions.ForRestartAsync(revision, infra.ClusterName, slot.Name, restartId, register, cancellation)
                 : null;
-            goal.Add(slot with { Target = copy, Version = now[index].Version });
+            goal.Add(slot with { Target = copy, Version = services[index].Version });
         }
 
         return new Goal(infra.ClusterName, goal);
@@ -140,33 +144,34 @@ internal sealed class RollSite(
         "The slots' instances could not be read",
         "ec2:DescribeInstances, ec2:DescribeLaunchTemplates, ecs:Describe*, ssm:GetParameter", async () =>
     {
-        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
-        if (await Store.ReadBootstrappedAsync(cancellation) is null || !now.Any(slot => slot.Exists))
+        var services = (await Ecs.ReadAsync(PresentGoal, cancellation)).Slots;
+        if (await Store.ReadBootstrappedAsync(cancellation) is null || !services.Any(slot => slot.Exists))
             throw new StageException(
                 $"Cluster {infra.ClusterName} is not deployed, so there are no instances to replace.",
                 $"deploy the cluster, which starts on instances from the current launch template: {Advice.Deploy}");
         var templates = await Instances.TemplatesAsync(cancellation);
-        var without = Present.Slots.Select(slot => slot.Name).Where(slot => !templates.ContainsKey(slot)).ToList();
-        if (without.Count > 0)
+        var lackingTemplate = PresentGoal.Slots.Select(slot => slot.Name).Where(slot => !templates.ContainsKey(slot)).ToList();
+        if (lackingTemplate.Count > 0)
             throw new StageException(
-                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", without)}, so no instance was replaced.",
+                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", lackingTemplate)}, "
+                    + $"so no instance was replaced.",
                 Advice.ProvisionInfra);
         return new Goal(
             infra.ClusterName,
-            Present.Slots.Select((slot, index) => slot with { Launch = templates[slot.Name], Version = now[index].Version }));
+            PresentGoal.Slots.Select((slot, index) => slot with { Launch = templates[slot.Name], Version = services[index].Version }));
     });
 
     /// <summary>Slots whose task was made for a smaller instance than the present one. Best effort: empty when it cannot be read.</summary>
-    public Task<List<string>> WithSpareMemoryAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => [], async () =>
+    public Task<List<string>> SlotsWithSpareMemoryAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => [], async () =>
     {
-        var types = await TypesAsync(cancellation);
+        var instanceTypes = await InstanceTypesAsync(cancellation);
         var slots = new List<string>();
-        foreach (var (slot, revision) in await CurrentAsync(cancellation))
+        foreach (var (slot, revision) in await CurrentRevisionsAsync(cancellation))
         {
             var memory = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Memory;
             var declared = infra.Slots.Single(each => each.Name == slot).InstanceType;
-            var type = TaskDefinitionSpec.Smallest([declared, .. types[slot]]);
-            if (types[slot].Any() && memory < TaskDefinitionSpec.MemoryMiB(type)) slots.Add(slot);
+            var type = TaskDefinitionSpec.Smallest([declared, .. instanceTypes[slot]]);
+            if (instanceTypes[slot].Any() && memory < TaskDefinitionSpec.MemoryMiB(type)) slots.Add(slot);
         }
         return slots;
     });
@@ -175,19 +180,21 @@ internal sealed class RollSite(
     /// One line about instances that a roll does not replace, because they are older than their launch template. Best effort: empty when
     /// there are none, or they cannot be read.
     /// </summary>
-    public Task<string> OnOldInstancesAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => "", async () =>
+    public Task<string> DescribeOldInstancesAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => "", async () =>
     {
         var templates = await Instances.TemplatesAsync(cancellation);
-        var goal = new Goal(infra.ClusterName, Present.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
-        var seen = await Instances.ReadAsync(goal, cancellation);
-        var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
-        const string old = "an outdated AMI, instance type, tags or user data";
+        var goal = new Goal(
+            infra.ClusterName, PresentGoal.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
+        var snapshot = await Instances.ReadAsync(goal, cancellation);
+        var outdated = goal.All.Where(slot => snapshot.BehindOf(slot, goal) is not null);
+        const string outdatedParts = "an outdated AMI, instance type, tags or user data";
         var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
-        if (behind.IsEmpty) return hasOldBastion ? $"the bastion has {old}; to replace the bastion, run {Advice.RefreshInstances}" : "";
+        if (outdated.IsEmpty)
+            return hasOldBastion ? $"the bastion has {outdatedParts}; to replace the bastion, run {Advice.RefreshInstances}" : "";
 
         var bastion = hasOldBastion ? "; the bastion's instance is also out of date" : "";
-        var has = behind.Count == 1 ? "has" : "have";
-        return $"{Words.Count(behind.Count, "slot")} ({goal.Names(behind)}) {has} {old}{bastion}; "
+        var has = outdated.Count == 1 ? "has" : "have";
+        return $"{Words.Count(outdated.Count, "slot")} ({goal.Names(outdated)}) {has} {outdatedParts}{bastion}; "
             + $"to replace the old instances, run {Advice.RefreshInstances}";
     });
 
@@ -195,11 +202,11 @@ internal sealed class RollSite(
     /// The last roll in one line, e.g. <c>completed, begun 2026-11-27 06:12:00 UTC, 6 slots in 4 sets</c>; empty when there was none. And
     /// whether somebody changes the cluster now.
     /// </summary>
-    public Task<(string Said, bool IsUnderWay)> LastRollAsync(CancellationToken cancellation) => AwsFailures.OrElse(
+    public Task<(string Summary, bool IsUnderWay)> LastRollAsync(CancellationToken cancellation) => AwsFailures.OrElse(
         e => ($"not known: {e.Message}", false), async () =>
     {
         var holder = await Store.HolderAsync(clock.Now, cancellation);
-        if (await Store.ReadRecordAsync(Present, cancellation) is not { } record) return ("", holder is not null);
+        if (await Store.ReadRecordAsync(PresentGoal, cancellation) is not { } record) return ("", holder is not null);
         var end = record.End switch
         {
             RollEnd.Running when holder is null => "interrupted",
@@ -234,7 +241,7 @@ internal sealed class RollSite(
     /// <summary>The endpoint that clients use; null without a load balancer.</summary>
     public async ValueTask<Uri?> EndpointAsync(CancellationToken cancellation)
     {
-        var (scheme, byName) = await WayAsync(cancellation);
+        var (scheme, byName) = await AddressingAsync(cancellation);
         // The name that AWS gave the balancer is in older certificates as well.
         var host = settings.Cloud == CloudKind.Aws ? infra.LoadBalancerDnsName
             : byName ? infra.EndpointName
@@ -242,10 +249,10 @@ internal sealed class RollSite(
         return host is null ? null : new Uri($"{scheme}://{host}:{TaskDefinitionSpec.HttpPort}");
     }
 
-    private async ValueTask<(string Scheme, bool ByName)> WayAsync(CancellationToken cancellation)
+    private async ValueTask<(string Scheme, bool ByName)> AddressingAsync(CancellationToken cancellation)
     {
-        var question = new FactKey(FactCategory.Route, (this, "tls"), infra.ParameterPath + RecordName.TlsState);
-        var hasTls = await aws.Facts.ReadAsync(question, () => Store.ReadTlsAsync(cancellation), cancellation) is not null;
+        var cacheKey = new FactKey(FactCategory.Route, (this, "tls"), infra.ParameterPath + RecordName.TlsState);
+        var hasTls = await aws.Facts.ReadAsync(cacheKey, () => Store.ReadTlsAsync(cancellation), cancellation) is not null;
         return (hasTls ? "https" : "http", settings.Access == "ssm" || (hasTls && settings.Cloud == CloudKind.Aws));
     }
 
@@ -253,9 +260,9 @@ internal sealed class RollSite(
 
     private async ValueTask<IReadOnlyList<Uri>> NodesAsync(IEnumerable<SlotOutputs> slots, CancellationToken cancellation)
     {
-        var (scheme, byName) = await WayAsync(cancellation);
+        var (scheme, byName) = await AddressingAsync(cancellation);
         var addresses = await AddressesOrNamesAsync(byName, cancellation);
-        if (byName) slots = slots.Intersect(await named(cancellation));
+        if (byName) slots = slots.Intersect(await getSlotsWithDns(cancellation));
         // Certificates contain the slot's name. They contain its address only where that is known beforehand (embedded AWS). The bastion
         // knows the names.
         return
@@ -281,7 +288,7 @@ internal sealed class RollSite(
     }
 
     /// <summary>Slot → the revision that its service has.</summary>
-    public async Task<Dictionary<string, string>> CurrentAsync(CancellationToken cancellation)
+    public async Task<Dictionary<string, string>> CurrentRevisionsAsync(CancellationToken cancellation)
     {
         var services = await _cluster.ServicesAsync(infra.Slots.Select(slot => slot.Name), cancellation);
         return services.Where(service => service.Status == "ACTIVE")
@@ -289,18 +296,18 @@ internal sealed class RollSite(
     }
 
     /// <summary>Slot → types of the instances that are registered for it.</summary>
-    public async Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
+    public async Task<ILookup<string, string>> InstanceTypesAsync(CancellationToken cancellation) =>
         (await _cluster.InstancesAsync(cancellation)).ToLookup(
             instance => EcsClusterReader.SlotOf(instance) ?? "", EcsClusterReader.TypeOf, StringComparer.Ordinal);
 
     /// <summary>Slot → private address of its running instance.</summary>
     private async Task<Dictionary<string, string>> AddressesAsync(CancellationToken cancellation)
     {
-        var question = new FactKey(FactCategory.Route, (this, "addresses"));
-        var found = await aws.Facts.ReadAsync(question, () => Instances.AddressesAsync(cancellation), cancellation);
+        var cacheKey = new FactKey(FactCategory.Route, (this, "addresses"));
+        var found = await aws.Facts.ReadAsync(cacheKey, () => Instances.AddressesAsync(cancellation), cancellation);
 
         // A missing instance may come at any moment.
-        if (found.Count != infra.Slots.Count) aws.Facts.Discard(known => known == question);
+        if (found.Count != infra.Slots.Count) aws.Facts.Discard(known => known == cacheKey);
         return found;
     }
 }

@@ -11,25 +11,25 @@ namespace Quorum.Roll;
 public sealed class ShardTable
 {
     /// <summary>The name of the setting that limits shards per node, without its <c>index.</c> or <c>cluster.</c> prefix.</summary>
-    internal const string MostPerNode = "routing.allocation.total_shards_per_node";
+    internal const string ShardLimitSetting = "routing.allocation.total_shards_per_node";
 
-    private const int LongestReason = 240;
+    private const int MaxReasonLength = 240;
 
-    private Built? _last;
+    private CachedTable? _last;
 
     /// <summary>True if the cluster state did not change between the last two polls.</summary>
-    private bool _isSteady;
+    private bool _isUnchanged;
 
     /// <summary>Returns the shard table, which is rebuilt only if the cluster state or the roll's target state has changed.</summary>
     internal async Task<(ClusterLayout Layout, ImmutableArray<ShardView> Shards, Uri Node)> ReadAsync(
         ElasticsearchClient client, Goal goal, CancellationToken cancellation)
     {
-        var built = _last;
-        var (layout, node) = await client.LatestLayoutAsync(built?.Layout, cancellation);
-        _isSteady = ReferenceEquals(built?.Layout, layout);
-        if (built is null || built.Layout != layout || built.Goal != goal)
-            _last = built = new(layout, goal, Of(goal, layout));
-        return (layout, built.Shards, node);
+        var cached = _last;
+        var (layout, node) = await client.LatestLayoutAsync(cached?.Layout, cancellation);
+        _isUnchanged = ReferenceEquals(cached?.Layout, layout);
+        if (cached is null || cached.Layout != layout || cached.Goal != goal)
+            _last = cached = new(layout, goal, Of(goal, layout));
+        return (layout, cached.Shards, node);
     }
 
     /// <summary>
@@ -37,12 +37,13 @@ public sealed class ShardTable
     /// </summary>
     internal async Task<bool> IsUnchangedAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        if (_isSteady) await ReadAsync(client, _last!.Goal, cancellation);
-        return _isSteady;
+        if (_isUnchanged) await ReadAsync(client, _last!.Goal, cancellation);
+        return _isUnchanged;
     }
 
     /// <returns>Null for no limit.</returns>
-    internal static int? Limit(string? text) => int.TryParse(text, CultureInfo.InvariantCulture, out var most) && most > 0 ? most : null;
+    internal static int? ParseLimit(string? text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var limit) && limit > 0 ? limit : null;
 
     internal static ImmutableArray<SlotRoles> TiersOf(IndexSettings? index)
     {
@@ -57,7 +58,7 @@ public sealed class ShardTable
         var indices = layout.Indices.ToDictionary(index => index.Name, index => (
             Filter: AllocationFilter.Of(index.All.Select(setting => $"{setting.Key}={setting.Value}")),
             Tiers: TiersOf(index),
-            Most: Limit(index[$"index.{MostPerNode}"])));
+            Most: ParseLimit(index[$"index.{ShardLimitSetting}"])));
         return
         [
             .. from shard in Of(goal, layout.Copies, layout.InSync, layout.Indices)
@@ -80,27 +81,27 @@ public sealed class ShardTable
         // Only the outermost exception is reported, because a nested exception may quote a document.
         var first = copies[0].Details.Split(["\n", "; nested:"], 2, StringSplitOptions.None)[0].Split("]: ", 2)[^1];
         var reason = SlotFailure.Cause(first.Replace(", failure ", ": ", StringComparison.Ordinal));
-        return new(SlotSet.Of(slots), reason.Length > LongestReason ? reason[..LongestReason] + "…" : reason);
+        return new(SlotSet.Of(slots), reason.Length > MaxReasonLength ? reason[..MaxReasonLength] + "…" : reason);
     }
 
     public static ImmutableArray<ShardView> Of(
         Goal goal, IReadOnlyList<ShardCopy> copies, IReadOnlyList<InSyncShard> inSync, IReadOnlyList<IndexSettings> indices)
     {
-        var sets = inSync.ToDictionary(shard => (shard.Index, shard.Shard), shard => shard.NodeIds);
+        var inSyncByShard = inSync.ToDictionary(shard => (shard.Index, shard.Shard), shard => shard.NodeIds);
         var byName = indices.ToDictionary(index => index.Name);
         var slots = copies.Select(copy => copy.NodeName).Distinct().ToDictionary(node => node ?? "", node => SlotOf(goal, node));
         return
         [
             .. from copy in copies
                group copy by (copy.Index, copy.Shard) into shard
-               let set = sets.GetValueOrDefault(shard.Key)
-               let views = shard.Select(copy => View(goal, slots[copy.NodeName ?? ""], copy, set)).ToImmutableArray()
+               let inSyncIds = inSyncByShard.GetValueOrDefault(shard.Key)
+               let views = shard.Select(copy => View(goal, slots[copy.NodeName ?? ""], copy, inSyncIds)).ToImmutableArray()
                let index = byName.GetValueOrDefault(shard.Key.Index)
-               let wait = Wait(index?["index.write.wait_for_active_shards"], views.Length)
+               let requiredCopies = RequiredActiveCopies(index?["index.write.wait_for_active_shards"], views.Length)
                select index is { IsMounted: true }
                    // A searchable snapshot is never written to, so wait_for_active_shards does not apply.
                    ? new ShardView(shard.Key.Index, shard.Key.Shard, views) { IsMounted = true }
-                   : new ShardView(shard.Key.Index, shard.Key.Shard, views, wait),
+                   : new ShardView(shard.Key.Index, shard.Key.Shard, views, requiredCopies),
         ];
     }
 
@@ -126,12 +127,12 @@ public sealed class ShardTable
         };
     }
 
-    private static int Wait(string? text, int copies) => text switch
+    private static int RequiredActiveCopies(string? text, int copies) => text switch
     {
         null => 1,
         "all" => copies,
         _ => int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 1,
     };
 
-    private sealed record Built(ClusterLayout Layout, Goal Goal, ImmutableArray<ShardView> Shards);
+    private sealed record CachedTable(ClusterLayout Layout, Goal Goal, ImmutableArray<ShardView> Shards);
 }

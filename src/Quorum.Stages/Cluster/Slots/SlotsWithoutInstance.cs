@@ -51,7 +51,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
         var slots = await AwsFailures.OrElse(_ => [], () => FindSlotsAsync(cancellation));
         if (slots.Count == 0) return [];
 
-        using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
+        using var autoScaling = context.Aws.SigningClient(ScalingActivities.Service);
         return await ConcurrentReads.ReadAsync(
             slots,
             slot => MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation),

@@ -32,7 +32,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal presentGoal)
     public async Task<List<SpotSlot>> FindAsync(CancellationToken cancellation)
     {
         var cluster = presentGoal.ClusterName;
-        using var http = aws.Signed(ScalingActivities.Service);
+        using var http = aws.SigningClient(ScalingActivities.Service);
         var groups = await new SlotGroups(http).ReadAsync(cluster, cancellation);
         var instances = await AwsFailures.Classify(
             "ec2:DescribeInstances", () => aws.Ec2.TaggedAsync(cluster, SlotTag, [], ["pending", "running"], cancellation), cancellation);
@@ -61,7 +61,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal presentGoal)
 
     private async Task SwitchToOnDemandAsync(SlotGroup group, CancellationToken cancellation)
     {
-        using var http = await aws.SignedForAChangeAsync(ScalingActivities.Service);
+        using var http = await aws.SigningWriteClientAsync(ScalingActivities.Service);
         await new SlotGroups(http).SwitchToOnDemandAsync(group, cancellation);
     }
 

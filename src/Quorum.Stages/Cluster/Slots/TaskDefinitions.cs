@@ -54,30 +54,30 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
 
     /// <summary>Returns a revision that equals the given revision except that it refers to these certificates.</summary>
     internal async Task<string> WithCertificatesAsync(
-        string revision, TaskSecrets secrets, string slot, string? renewal, CancellationToken cancellation)
+        string revision, TaskSecrets secrets, string slot, string? renewalLabel, CancellationToken cancellation)
     {
         var present = await cluster.FreshDefinitionAsync(revision, cancellation)
             ?? throw new StageException($"The task definition revision {revision} does not exist any more", Advice.Status);
         var renewed = new Revision(present).WithCertificates(secrets, slot);
-        if (renewal is not null) renewed = renewed.WithLabel(TaskDefinitionSpec.RenewalLabel, renewal);
+        if (renewalLabel is not null) renewed = renewed.WithLabel(TaskDefinitionSpec.RenewalLabel, renewalLabel);
         return await EnsureAsync(renewed.Definition, secrets.Infra.ClusterName, slot, register: true, cancellation);
     }
 
     /// <summary>Returns a copy of the revision, labelled with the id of this restart.</summary>
     /// <param name="register">If false, a missing copy is not registered, and a placeholder is returned instead.</param>
     internal async Task<string> ForRestartAsync(
-        string revision, string clusterName, string slot, string restart, bool register, CancellationToken cancellation)
+        string revision, string clusterName, string slot, string restartId, bool register, CancellationToken cancellation)
     {
         var present = await cluster.FreshDefinitionAsync(revision, cancellation)
             ?? throw new StageException($"The task definition revision {revision} does not exist any more", Advice.Status);
-        if (TaskDefinitionContent.RestartOf(present) == restart) return revision;
+        if (TaskDefinitionContent.RestartOf(present) == restartId) return revision;
 
         var newest = await cluster.FreshDefinitionAsync(present.Family, cancellation);
         var isRegistered = newest is not null && TaskDefinitionContent.OnlyRestarts(present, newest);
-        if (isRegistered && TaskDefinitionContent.RestartOf(newest!) == restart) return newest!.TaskDefinitionArn;
+        if (isRegistered && TaskDefinitionContent.RestartOf(newest!) == restartId) return newest!.TaskDefinitionArn;
         if (!register) return $"{present.Family}:(a copy)";
 
-        var labelled = new Revision(present).WithLabel(TaskDefinitionSpec.RestartLabel, restart);
+        var labelled = new Revision(present).WithLabel(TaskDefinitionSpec.RestartLabel, restartId);
         return await SendAsync(CopyOf(labelled.Definition, clusterName, slot), cancellation);
     }
 

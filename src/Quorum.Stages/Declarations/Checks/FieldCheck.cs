@@ -36,7 +36,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
 
             var problem = field is null
                 ? new($"{name} is unknown in {objectName}", allowedFieldsHint)
-                : field.Shape.ProblemWith(name, value);
+                : field.Type.ProblemWith(name, value);
             if (problem is null) continue;
 
             file.Refuse(value ?? map, problem.What, problem.Remedy);
@@ -54,7 +54,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
 
     // A required field that is set to null counts as missing, unless the type check has already reported that null.
     private static bool IsMissing(Field field, JsonObject map) =>
-        !map.ContainsKey(field.Name) || (map[field.Name] is null && field.Shape.Fits(null));
+        !map.ContainsKey(field.Name) || (map[field.Name] is null && field.Type.Accepts(null));
 
     /// <summary>Returns whether an unknown field may have been added by an Elasticsearch version that is newer than Quorum knows.</summary>
     private bool MayBeFromNewerVersion(string name, IEnumerable<string> known)
@@ -76,5 +76,5 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
     [GeneratedRegex(@"(?<name>\w+)(:(?<shape>\w+)|(?<shape>\{\}|\[\]))?(?<required>!)?(@(?<major>[0-9]+))?")]
     private static partial Regex FieldSpecPattern();
 
-    private sealed record Field(string Name, FieldType Shape, bool IsRequired, int FirstMajor);
+    private sealed record Field(string Name, FieldType Type, bool IsRequired, int FirstMajor);
 }

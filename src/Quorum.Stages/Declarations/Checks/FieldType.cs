@@ -6,7 +6,7 @@ using Quorum.Foundation;
 namespace Quorum.Declarations.Checks;
 
 /// <summary>A type of value that Elasticsearch accepts for a field, such as a size or a time span.</summary>
-internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bool> Fits)
+internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bool> Accepts)
 {
     private static readonly Dictionary<string, FieldType> ByName = new()
     {
@@ -36,7 +36,7 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
 
     public Problem? ProblemWith(string field, JsonNode? value)
     {
-        if (Fits(value)) return null;
+        if (Accepts(value)) return null;
         if (IsContainer) return new($"{field} is not {Noun}", $"write {Example}");
         if (value is JsonValue && $"{value}".Length > 0) return new($"{value} is not a {Noun}", $"set {field} to {Example}");
 

@@ -35,9 +35,14 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
     private void CheckTemplate(JsonNode source)
     {
         var template = $"{source}";
-        if (MustacheSyntax.Check(template) is not { } fault) return;
+        if (MustacheSyntax.Check(template) is not { } syntaxError) return;
 
-        var earlier = template.AsSpan(0, fault.Offset).Count(fault.Tag);
-        file.RefusePart(source, fault.Tag, earlier, $"{fault.Problem}, so each search with this template would fail", $"{fault.Remedy}");
+        var earlierTagCount = template.AsSpan(0, syntaxError.Offset).Count(syntaxError.Tag);
+        file.RefuseSubstring(
+            source,
+            syntaxError.Tag,
+            earlierTagCount,
+            $"{syntaxError.Problem}, so each search with this template would fail",
+            $"{syntaxError.Remedy}");
     }
 }

@@ -25,7 +25,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         return new(new(Kind.User, name), DeclaredUsers.Body(account), file.LocationOf(body!))
         {
             Account = account,
-            InitialPassword = body!["initial_password"]?.ToString().Split(':')[1],
+            InitialPasswordParameter = body!["initial_password"]?.ToString().Split(':')[1],
         };
     }
 
@@ -73,7 +73,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         if ($"{body["monitoring"]}" == "true") account = AsMonitoring(account, body);
         if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = WithOwnPassword(account, body);
 
-        account = account with { Key = ApiKeySettingOf(body[DeclaredUsers.ApiKeyField]) };
+        account = account with { KeySetting = ApiKeySettingOf(body[DeclaredUsers.ApiKeyField]) };
         if (body["rights"] is { } permissions) account = WithPermissions(account, permissions);
 
         var roles = account.Roles.Union(JsonTree.Texts(body["roles"]));

@@ -46,11 +46,11 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
     /// <summary>Checks that the disk watermarks' max_headroom values do not increase from low to high to flood_stage.</summary>
     private Problem? HeadroomProblem()
     {
-        var given = Watermarks.Select(mark => SettingValue(mark.Name + Headroom)).ToList();
-        if (given.TrueForAll(value => value is null)) return null;
-        if (given.Exists(value => EsValue.Bytes(value ?? "") < 0)) return new("a max_headroom is below 0", "delete it");
+        var configured = Watermarks.Select(mark => SettingValue(mark.Name + Headroom)).ToList();
+        if (configured.TrueForAll(value => value is null)) return null;
+        if (configured.Exists(value => EsValue.Bytes(value ?? "") < 0)) return new("a max_headroom is below 0", "delete it");
 
-        var values = Watermarks.Select((mark, index) => given[index] ?? (SettingValue(mark.Name) is null ? mark.Headroom : "none"));
+        var values = Watermarks.Select((mark, index) => configured[index] ?? (SettingValue(mark.Name) is null ? mark.Headroom : "none"));
         var headrooms = values.ToList();
         var bytes = headrooms.ConvertAll(value => (double?)(EsValue.Bytes(value) ?? double.MaxValue));
         if (AreDescending(bytes)) return null;

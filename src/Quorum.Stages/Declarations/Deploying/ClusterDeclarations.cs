@@ -149,8 +149,9 @@ internal sealed class ClusterDeclarations(StageContext context)
         var applying = Deployer.ApplyFolderAsync(cluster, outcome, progress, cancellation);
         outcome = await StepFailedException.WrapFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
 
-        var aligning = Deployer.ReconcileKeysAsync(cluster, outcome, cancellation);
-        return await StepFailedException.WrapFailureAsync("the permissions of the API keys could not be checked or updated", aligning);
+        var reconcilingKeys = Deployer.ReconcileKeysAsync(cluster, outcome, cancellation);
+        return await StepFailedException.WrapFailureAsync(
+            "the permissions of the API keys could not be checked or updated", reconcilingKeys);
     }
 
     /// <summary>Returns a hash of all definitions. Checkouts with the same hash declare the same definitions.</summary>

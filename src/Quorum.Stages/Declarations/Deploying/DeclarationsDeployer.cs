@@ -14,10 +14,10 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     public const string Title = ClusterFolder.Name + "/";
 
     // Changes applied before the roll are kept here, so that they can be reported together with the later changes.
-    private readonly List<Change> _beforeTheRoll = [];
+    private readonly List<Change> _appliedBeforeRoll = [];
     private AccountKeys? _keys;
 
-    public IReadOnlyList<Change> AppliedBeforeTheRoll => _beforeTheRoll;
+    public IReadOnlyList<Change> AppliedBeforeTheRoll => _appliedBeforeRoll;
 
     /// <summary>
     /// Validates the changes from <c>cluster/</c> on the running nodes before the roll. Ignores errors that this deployment may fix.
@@ -75,12 +75,12 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         await beforeFirstChange([.. logins.Changes.Select(DifferenceOf)]);
         var applier = await ApplierAsync(cluster, cancellation);
         await applier.ApplyAsync(logins, cancellation);
-        _beforeTheRoll.AddRange(logins.Changes.Except(applier.NotRemoved));
+        _appliedBeforeRoll.AddRange(logins.Changes.Except(applier.NotRemoved));
         await context.Deployed.FinishAsync(StepKind.Logins, cancellation);
 
         await ReconcileKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
-        foreach (var change in _beforeTheRoll) progress.Report(new(Title, $"{change}"));
-        return _beforeTheRoll;
+        foreach (var change in _appliedBeforeRoll) progress.Report(new(Title, $"{change}"));
+        return _appliedBeforeRoll;
     }
 
     public async Task<StageOutcome> ApplyFolderAsync(
@@ -101,7 +101,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
             return outcome;
         }
 
-        if (set is null && _beforeTheRoll.Count == 0)
+        if (set is null && _appliedBeforeRoll.Count == 0)
         {
             await context.Deployed.FinishAsync(StepKind.Definitions, cancellation);
             return outcome;
@@ -123,7 +123,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var done = set.Changes.Where(change => change.ChangesCluster).ToList();
         await RecordAsync(planned, done, deferred: [], cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
-        return WithChanges(outcome, set with { Changes = [.. _beforeTheRoll, .. set.Changes] }, [.. _beforeTheRoll, .. done], warnings);
+        return WithChanges(
+            outcome, set with { Changes = [.. _appliedBeforeRoll, .. set.Changes] }, [.. _appliedBeforeRoll, .. done], warnings);
     }
 
     /// <returns>Sentences that list the applied changes and the changes that wait for the roll.</returns>
@@ -131,7 +132,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
-        if (content is null) return Describe(_beforeTheRoll, deferred: []);
+        if (content is null) return Describe(_appliedBeforeRoll, deferred: []);
 
         await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
         var set = await CheckedChangesAsync(cluster, content, cancellation);
@@ -150,14 +151,14 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         await RecordAsync(set.Changes, done, deferred, cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
-        return Describe([.. _beforeTheRoll, .. done], deferred);
+        return Describe([.. _appliedBeforeRoll, .. done], deferred);
     }
 
     private Task RecordAsync(IEnumerable<Change> planned, List<Change> done, IEnumerable<Change> deferred, CancellationToken cancellation)
     {
         // A definition that Quorum only stops managing stays in the cluster.
         var applied = done.Where(change => change is not { Verb: Verb.Release, Stored: not null });
-        var skipped = planned.Select(NameOf).Except(applied.Concat(_beforeTheRoll).Select(NameOf));
+        var skipped = planned.Select(NameOf).Except(applied.Concat(_appliedBeforeRoll).Select(NameOf));
         return context.Journal.FinishDefinitionsAsync(skipped, [.. deferred.Select(NameOf)], cancellation);
     }
 
@@ -239,7 +240,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         StageOutcome outcome, ChangeSet set, List<Change> done, IEnumerable<string> warnings)
     {
         outcome = outcome.With(Title, done.Count == 0 ? "nothing to change" : string.Join("; ", done));
-        if (set.ByHand.Count > 0) outcome = outcome.With("Made by hand, left alone", Words.List(set.ByHand.Select(id => id.Shown)));
+        if (set.ManuallyCreated.Count > 0)
+            outcome = outcome.With("Made by hand, left alone", Words.List(set.ManuallyCreated.Select(id => id.DisplayName)));
 
         var notDone = set.Changes.Except(done).Select(change => $"{change}");
         outcome = outcome.Warn(notDone.Concat(warnings));

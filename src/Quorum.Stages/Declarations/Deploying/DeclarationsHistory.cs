@@ -58,16 +58,18 @@ internal static class DeclarationsHistory
     /// Gives each masked value its present content, because nothing shows that it differs. A changed secret still changes the hash of its
     /// definition.
     /// </summary>
-    private static Dictionary<string, string> FillMaskedValues(Dictionary<string, string> earlier, FlatDefinition now)
+    private static Dictionary<string, string> FillMaskedValues(Dictionary<string, string> earlier, FlatDefinition current)
     {
-        return earlier.ToDictionary(pair => pair.Key, pair => MayBeTheSame(pair.Key, pair.Value) ? now.Values[pair.Key] : pair.Value);
+        return earlier.ToDictionary(pair => pair.Key, pair => MayBeTheSame(pair.Key, pair.Value) ? current.Values[pair.Key] : pair.Value);
 
         bool MayBeTheSame(string path, string value)
         {
             var wasMasked = value == InputProblem.Secret || value.Contains(Redaction.Mark, StringComparison.Ordinal);
 
             // Earlier releases also masked the placeholders and switches under a secret's name.
-            return wasMasked && now.DisplayValue(path) is { } shown && (shown == InputProblem.Secret || SecretPatterns.IsHarmless(shown));
+            return wasMasked
+                && current.DisplayValue(path) is { } shown
+                && (shown == InputProblem.Secret || SecretPatterns.IsHarmless(shown));
         }
     }
 

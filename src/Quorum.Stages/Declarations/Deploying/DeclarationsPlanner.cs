@@ -31,7 +31,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         List<string> notCompared = couldProbeLogins
             ? []
             : ["not compared: the users' passwords, because this run cannot read them from SSM or the cluster did not respond"];
-        if (content.HidesSynonyms)
+        if (content.CannotReadSynonyms)
             notCompared.Add(
                 "not compared: the synonym sets in Elasticsearch may differ from those in cluster/. "
                 + "Quorum's Elasticsearch user cannot read them until the next Deploy updates its role");
@@ -43,7 +43,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var simulationWarnings = await EvaluateRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
         return new([.. changeSet.Lines()], [.. Warnings(content), .. simulationWarnings], changeSet.ChangesCluster)
         {
-            Skipped = notCompared,
+            SkippedChecks = notCompared,
             UnfixedDifferences = [.. changeSet.Changes.Where(change => !change.ChangesCluster)],
         };
     }
@@ -83,8 +83,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     {
         if (declared.Count == 0) return DeclaredPlan.Empty;
 
-        var steps = declared.Select(definition => $"apply {definition.Id.Shown}");
-        return new([.. steps], [.. WarningsWithoutCluster(isNewCluster)], Changes: true) { Skipped = [$"not compared: {why}"] };
+        var steps = declared.Select(definition => $"apply {definition.Id.DisplayName}");
+        return new([.. steps], [.. WarningsWithoutCluster(isNewCluster)], HasChanges: true) { SkippedChecks = [$"not compared: {why}"] };
     }
 
     /// <summary>

@@ -19,7 +19,7 @@ internal static class DeclarationsReader
         var content = await ClusterContent.ReadAsync(client, declared, cancellation);
         if (content is null) return null;
 
-        if (cluster.Connections.UsesRunCommand) content.TooLarge = WhyTooLargeForRunCommand;
+        if (cluster.Connections.UsesRunCommand) content.SizeErrorOf = WhyTooLargeForRunCommand;
         content.NodeSettings = NodeSettings(cluster.Context.Settings);
         return content;
     }

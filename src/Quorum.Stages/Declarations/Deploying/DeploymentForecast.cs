@@ -18,7 +18,7 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         "failed to parse setting", "not dynamically updateable",
     ];
 
-    private static readonly Kind[] IndependentOfTheImage = [Kind.Role, Kind.User, Kind.Ilm];
+    private static readonly Kind[] ImageIndependentKinds = [Kind.Role, Kind.User, Kind.Ilm];
 
     private static readonly string[] FilePhrases = ["IOException", "file", "hunspell", "database"];
 
@@ -56,7 +56,7 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         if (ChangesVersion) return true;
 
         var reason = refusal.Reason;
-        if (IndependentOfTheImage.Contains(refusal.Id.Kind) || Mentions(reason, MalformedPhrases)) return false;
+        if (ImageIndependentKinds.Contains(refusal.Id.Kind) || Mentions(reason, MalformedPhrases)) return false;
 
         var needsImage = MayHavePlugins || Mentions(reason, FilePhrases) || Mentions(reason, ScriptingPhrases);
         return (ChangesImage && needsImage) || (ChangesScripting && Mentions(reason, ScriptingPhrases));

@@ -74,7 +74,7 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
             var content = await ClusterContent.ReadAppliedAsync(client, cancellation);
             var applied = content.Applied;
             var couldProbeLogins = await LoginProbe.ProbeAsync(cluster, content, applied, cancellation);
-            return new([.. Drift.SinceDeploy(content, applied)]) { CouldProbeLogins = couldProbeLogins };
+            return new([.. Drift.ChangesSinceDeploy(content, applied)]) { CouldProbeLogins = couldProbeLogins };
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {

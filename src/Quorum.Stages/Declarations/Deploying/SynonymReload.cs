@@ -25,7 +25,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
         try
         {
             var client = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
-            await UntilAsync("a master", MasterTimeout, () => TryListAsync(client), cancellation);
+            await UntilAsync("a master", MasterTimeout, () => TryListIndicesAsync(client), cancellation);
             if (indices is []) return outcome;
 
             var isReady = await UntilAsync("the synonyms", ShardsTimeout, () => IsReadyAsync(client, indices, cancellation), cancellation);
@@ -39,7 +39,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
             return indices is [] ? outcome : WithReloadWarning(outcome, indices);
         }
 
-        async Task<bool> TryListAsync(ElasticsearchClient client)
+        async Task<bool> TryListIndicesAsync(ElasticsearchClient client)
         {
             try
             {
@@ -56,7 +56,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     }
 
     private static bool UsesSynonyms(IndexSettings index) =>
-        !index.IsClosed && index.All.Any(setting => Definition.UsedBySetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
+        !index.IsClosed && index.All.Any(setting => Definition.ReferenceInSetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
     private static StageOutcome WithReloadWarning(StageOutcome outcome, List<string> indices) => outcome.Warn(
         $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard. "

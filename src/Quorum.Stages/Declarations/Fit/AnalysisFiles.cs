@@ -21,7 +21,7 @@ internal static class AnalysisFiles
     }
 
     /// <returns>Paths relative to Elasticsearch's home folder. A folder's path ends with a slash.</returns>
-    private static IEnumerable<string> PathsIn(GivenSetting setting, List<GivenSetting> all)
+    private static IEnumerable<string> PathsIn(SourcedSetting setting, List<SourcedSetting> all)
     {
         var parts = setting.Name.Split('.');
         if (parts is not [_, _, _, _, .., var option] || setting.Value.Length == 0) return [];
@@ -51,16 +51,16 @@ internal static class AnalysisFiles
         ? image.Files.Any(file => file.StartsWith(path, StringComparison.Ordinal))
         : image.Files.Contains(path);
 
-    private static Incompatibility MissingFileProblem(GivenSetting setting, string path, NodeImage image)
+    private static Incompatibility MissingFileProblem(SourcedSetting setting, string path, NodeImage image)
     {
         Remedy remedy = path.StartsWith(Config, StringComparison.Ordinal)
             ? $"correct the name, or add images/elasticsearch/{path}"
             : "put the file below images/elasticsearch/config, and write its path relative to that folder";
 
         if (image.IsFileListComplete)
-            return new(setting.From, $"the image lacks {path}, which {setting.Name} refers to", remedy, IsRefused: true);
+            return new(setting.Source, $"the image lacks {path}, which {setting.Name} refers to", remedy, IsRefused: true);
 
         var problem = $"{setting.Name} refers to {path}, which is not copied into the image from images/elasticsearch";
-        return new(setting.From, problem, $"ignore this if the base image or the Dockerfile provides the file; otherwise {remedy}");
+        return new(setting.Source, problem, $"ignore this if the base image or the Dockerfile provides the file; otherwise {remedy}");
     }
 }

@@ -130,7 +130,7 @@ internal sealed class CompatibilityCheck
     private IEnumerable<Incompatibility> CheckSynonymSets(Definition template) =>
         from set in template.References
         where set.Kind == Kind.Synonyms && !_all.ContainsKey(set)
-        let isCertain = _content.WasRead && !_content.HidesSynonyms
+        let isCertain = _content.WasRead && !_content.CannotReadSynonyms
         select new Incompatibility(
             template,
             isCertain ? $"there is no {set}" : $"no file declares {set}, and Quorum did not check whether the cluster has it",
@@ -157,7 +157,7 @@ internal sealed class CompatibilityCheck
     {
         if (index[Placement.TierPreference] is not null) return true;
 
-        var hot = new GivenSetting(Placement.TierPreference, NodeRole.Hot, index.Template);
+        var hot = new SourcedSetting(Placement.TierPreference, NodeRole.Hot, index.Template);
         return _placement.Check(index.With([hot])) is not null;
     }
 
@@ -181,10 +181,12 @@ internal sealed class CompatibilityCheck
         if (policy is null) return null;
 
         var problem = new Lifecycle(policy).CheckRollover(index);
-        return problem is { Source.Location.Length: 0 } ? problem with { Source = policy, What = CheckStored(problem) } : problem;
+        return problem is { Source.Location.Length: 0 }
+            ? problem with { Source = policy, What = UndeclaredTemplateMessage(problem) }
+            : problem;
     }
 
-    private static string CheckStored(Incompatibility problem) =>
+    private static string UndeclaredTemplateMessage(Incompatibility problem) =>
         $"{problem.Source.Id} cannot use this policy: {problem.What}. "
             + "The template has no file in cluster/, so any change to it must be made in Elasticsearch";
 }

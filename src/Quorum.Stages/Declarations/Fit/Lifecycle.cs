@@ -53,7 +53,7 @@ internal sealed class Lifecycle(Definition policy)
     {
         var phasesBeforeMount = Phases.Select(phase => phase.Name)
             .TakeWhile(phase => Actions(phase)?["searchable_snapshot"] is null);
-        var phase = phasesBeforeMount.FirstOrDefault(each => $"{Allocate(Actions(each))?["number_of_replicas"]}" == "0");
+        var phase = phasesBeforeMount.FirstOrDefault(each => $"{AllocateAction(Actions(each))?["number_of_replicas"]}" == "0");
         if (phase is null) return null;
 
         var problem = $"the phase {phase} removes all replicas, so its indices would fail the smoke test "
@@ -107,7 +107,7 @@ internal sealed class Lifecycle(Definition policy)
     }
 
     /// <summary>Returns the index settings that the actions of one phase write.</summary>
-    private IEnumerable<GivenSetting> SettingsOf(JsonObject actions, string? tiers)
+    private IEnumerable<SourcedSetting> SettingsOf(JsonObject actions, string? tiers)
     {
         var migrates = $"{(actions["migrate"] as JsonObject)?["enabled"]}" != "false";
         if (tiers is not null && migrates) yield return new(Placement.TierPreference, tiers, policy);
@@ -115,7 +115,7 @@ internal sealed class Lifecycle(Definition policy)
         if (actions["shrink"] is JsonObject shrink)
             yield return new("index.number_of_shards", $"{shrink["number_of_shards"] ?? 1}", policy);
 
-        foreach (var (path, value) in JsonTree.Leaves(Allocate(actions) ?? []))
+        foreach (var (path, value) in JsonTree.Leaves(AllocateAction(actions) ?? []))
         {
             if (value is JsonObject) continue;
 
@@ -124,7 +124,7 @@ internal sealed class Lifecycle(Definition policy)
         }
     }
 
-    private static JsonObject? Allocate(JsonObject? actions) => actions?["allocate"] as JsonObject;
+    private static JsonObject? AllocateAction(JsonObject? actions) => actions?["allocate"] as JsonObject;
 
     private JsonObject? Actions(string phase) => policy.Body["policy"]?["phases"]?[phase]?["actions"] as JsonObject;
 }

@@ -5,7 +5,7 @@ namespace Quorum.Declarations.Fit;
 
 /// <summary>One index setting, and the definition that sets it.</summary>
 /// <param name="Value">The value, with list items joined by commas. An empty string unsets an earlier value.</param>
-internal sealed record GivenSetting(string Name, string Value, Definition From)
+internal sealed record SourcedSetting(string Name, string Value, Definition Source)
 {
     public override string ToString() => $"{Name}={Value}";
 }
@@ -15,9 +15,9 @@ internal sealed class NewIndex
 {
     private const string Index = "index.";
 
-    private readonly Dictionary<string, GivenSetting> _settings;
+    private readonly Dictionary<string, SourcedSetting> _settings;
 
-    private NewIndex(IReadOnlyList<Definition> parts, IEnumerable<GivenSetting> settings)
+    private NewIndex(IReadOnlyList<Definition> parts, IEnumerable<SourcedSetting> settings)
     {
         Parts = parts;
         _settings = settings.GroupBy(setting => setting.Name).ToDictionary(same => same.Key, same => same.Last());
@@ -28,7 +28,7 @@ internal sealed class NewIndex
 
     public Definition Template => Parts[^1];
 
-    public IEnumerable<GivenSetting> Settings => _settings.Values.Where(setting => setting.Value.Length > 0);
+    public IEnumerable<SourcedSetting> Settings => _settings.Values.Where(setting => setting.Value.Length > 0);
 
     public int Shards => Number("index.number_of_shards") ?? 1;
 
@@ -44,7 +44,7 @@ internal sealed class NewIndex
 
     public bool IsOfADataStream => Template.Body["data_stream"] is not null;
 
-    public GivenSetting? this[string name] =>
+    public SourcedSetting? this[string name] =>
         _settings.GetValueOrDefault(name) is { Value.Length: > 0 } setting ? setting : null;
 
     /// <param name="template">An index template or a component template. Any other definition gives an index with default settings.</param>
@@ -58,16 +58,16 @@ internal sealed class NewIndex
         return new(parts, parts.SelectMany(SettingsOf));
     }
 
-    public static IEnumerable<GivenSetting> SettingsOf(Definition template) =>
+    public static IEnumerable<SourcedSetting> SettingsOf(Definition template) =>
         from leaf in JsonTree.Leaves(template.Body["template"]?["settings"])
         where leaf.Value is not JsonObject && leaf.Path.Length > 0
         let name = leaf.Path.StartsWith(Index, StringComparison.Ordinal) ? leaf.Path : Index + leaf.Path
-        select new GivenSetting(name, string.Join(',', JsonTree.Texts(leaf.Value)), template);
+        select new SourcedSetting(name, string.Join(',', JsonTree.Texts(leaf.Value)), template);
 
     public static int? ToNumber(string? text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    public NewIndex With(IEnumerable<GivenSetting> overrides) => new(Parts, _settings.Values.Concat(overrides));
+    public NewIndex With(IEnumerable<SourcedSetting> overrides) => new(Parts, _settings.Values.Concat(overrides));
 
     public int? Number(string name) => ToNumber(this[name]?.Value);
 }

@@ -7,7 +7,7 @@ namespace Quorum.Declarations.Fit;
 
 /// <summary>Works out whether the planned nodes have room for every copy of an index.</summary>
 /// <param name="clusterShardLimit">The cluster-wide limit of shards per node, if <c>cluster/</c> sets it.</param>
-internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterShardLimit)
+internal sealed class Placement(PlannedCluster cluster, SourcedSetting? clusterShardLimit)
 {
     public const string AllocationPrefix = "index.routing.allocation.";
     public const string TierPreference = AllocationPrefix + "include._tier_preference";
@@ -30,18 +30,18 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterSha
         if (required is not null) tierSlots = [.. tierSlots.Intersect(cluster.SlotsInTier(required.Value))];
         if (tierSlots.Count == 0)
             return new(
-                required!.From,
+                required!.Source,
                 $"no node would match both the index's tier preference ({string.Join(',', TiersOf(index))}) and {required}",
                 "delete the require._tier setting",
                 IsRefused: true);
 
         var filters = index.Settings.Where(IsFilter).ToList();
         var filter = AllocationFilter.Of(filters.Select(setting => $"{setting}"));
-        var slots = tierSlots.FindAll(slot => filter is null || cluster.Admits(filter, slot));
+        var slots = tierSlots.FindAll(slot => filter is null || cluster.PassesFilter(filter, slot));
         if (slots.Count == 0)
         {
             Remedy remedy = $"delete the filter, or give a node group that attribute: {Advice.Docs("node-groups")}";
-            return new(filters[^1].From, $"no node in the index's tier would match {filter}", remedy, IsRefused: true);
+            return new(filters[^1].Source, $"no node in the index's tier would match {filter}", remedy, IsRefused: true);
         }
 
         return CheckShardLimits(index, slots.Count, primariesOnly: true)
@@ -49,7 +49,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterSha
             ?? CheckShardLimits(index, slots.Count, primariesOnly: false);
     }
 
-    private static bool IsFilter(GivenSetting setting) =>
+    private static bool IsFilter(SourcedSetting setting) =>
         setting.Name.StartsWith(AllocationPrefix, StringComparison.Ordinal)
         && AllocationFilter.Of([$"{setting}"]) is not null;
 
@@ -69,12 +69,12 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterSha
     }
 
     private static Incompatibility MissingTierProblem(NewIndex index) => new(
-        index[TierPreference]?.From ?? index.Template,
+        index[TierPreference]?.Source ?? index.Template,
         $"no node of this profile is in the tier {string.Join(" or ", TiersOf(index))}",
         $"choose a tier that a node group has, or add such a group: {Advice.Docs("node-groups")}",
         IsRefused: true);
 
-    private Incompatibility? CheckNodeCount(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
+    private Incompatibility? CheckNodeCount(NewIndex index, List<SlotSpec> slots, SourcedSetting? filter)
     {
         // With zone awareness, a zone holds at most (copies / zones) copies of a shard, rounded up. Elasticsearch counts every zone that
         // has data nodes, even if the index's allocation filter excludes that zone.
@@ -86,7 +86,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterSha
         var nodes = Words.Count(slots.Count, "node");
         var zones = Words.Count(slots.DistinctBy(slot => slot.Zone).Count(), "zone");
         return new(
-            cause?.From ?? index.Template,
+            cause?.Source ?? index.Template,
             $"only {capacity} of a shard's {index.Copies} copies can be allocated, because the index is limited to {nodes} in {zones}",
             "lower the number of replicas, or let more nodes hold them");
     }
@@ -94,7 +94,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterSha
     private Incompatibility? CheckShardLimits(NewIndex index, int nodes, bool primariesOnly)
     {
         var needed = (long)index.Shards * (primariesOnly ? 1 : index.Copies);
-        foreach (var limit in new[] { index[ShardsPerNode], clusterShardLimit }.OfType<GivenSetting>())
+        foreach (var limit in new[] { index[ShardsPerNode], clusterShardLimit }.OfType<SourcedSetting>())
         {
             var max = NewIndex.ToNumber(limit.Value);
             if (max is null or < 1 || (long)max * nodes >= needed) continue;
@@ -102,7 +102,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterSha
             var what = primariesOnly ? "primary shards" : "shard copies";
             var requiredCopies = (long)index.Shards * index.Copies;
             return new(
-                limit == clusterShardLimit ? index.Template : limit.From,
+                limit == clusterShardLimit ? index.Template : limit.Source,
                 $"{limit} leaves room for only {(long)max * nodes} of an index's {needed} {what} on {Words.Count(nodes, "node")}",
                 $"raise the limit to {Math.Ceiling((double)requiredCopies / nodes)} or more, "
                     + $"so that all primaries and replicas fit, or use fewer shards",

@@ -24,7 +24,7 @@ internal sealed class PlannedCluster(IReadOnlyList<SlotSpec> slots, Elasticsearc
     /// <summary>
     /// Returns whether the slot passes the allocation filter. An attribute whose value is known only at run time always passes.
     /// </summary>
-    public bool Admits(AllocationFilter filter, SlotSpec slot)
+    public bool PassesFilter(AllocationFilter filter, SlotSpec slot)
     {
         var planned = new RollSlot(slot.Name, slot.Zone, default, Target: null, Digest: "", version)
         {

@@ -25,11 +25,11 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
     {
         var builtInPatterns = JsonTree.Texts(builtIn.Body["index_patterns"]).First();
         var overlapping = JsonTree.Texts(template.Body["index_patterns"])
-            .Where(pattern => Vocabulary.Overlap(pattern, builtInPatterns))
+            .Where(pattern => Vocabulary.PatternsOverlap(pattern, builtInPatterns))
             .ToList();
         var remedy = $"set a priority above {builtIn.Priority}, such as 500";
 
-        // Objections finds a clash with the templates of a running cluster.
+        // DefinitionValidator finds a clash with the templates of a running cluster.
         if (overlapping.Count > 0 && template.Priority == builtIn.Priority && !IsClusterRead)
         {
             var clash = $"the built-in {builtIn.Id} matches the same indices with the same priority {builtIn.Priority}";

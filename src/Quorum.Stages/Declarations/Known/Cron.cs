@@ -87,7 +87,7 @@ internal sealed partial class Cron(string text)
     private IEnumerable<string> RangeProblems() =>
         from field in Enumerable.Range(0, Year)
         from part in Parts(field)
-        from end in Range().Match(part).Groups["end"].Captures
+        from end in RangePattern().Match(part).Groups["end"].Captures
         let range = Fields[field]
         where Number(end.Value) < range.Min || Number(end.Value) > range.Max
         select $"has the {range.Name} {end.Value}, which is outside the range {range.Min} to {range.Max}";
@@ -166,7 +166,7 @@ internal sealed partial class Cron(string text)
         var size = max - min + 1;
 
         var values = new SortedSet<int>();
-        foreach (var range in Parts(field).Select(part => Range().Match(part)).Where(range => range.Success))
+        foreach (var range in Parts(field).Select(part => RangePattern().Match(part)).Where(range => range.Success))
         {
             var ends = range.Groups["end"].Captures.Select(end => Number(end.Value)).ToList();
             var step = range.Groups["step"];
@@ -200,7 +200,7 @@ internal sealed partial class Cron(string text)
         digits.Length == 0 ? 0 : int.Parse(digits, CultureInfo.InvariantCulture);
 
     [GeneratedRegex(@"\A([*?]?|(?<end>[0-9]{1,4})(-(?<end>[0-9]{1,4}))?)(/(?<step>[0-9]{1,4}))?\z")]
-    private static partial Regex Range();
+    private static partial Regex RangePattern();
 
     [GeneratedRegex(@"\A(L(-(?<count>[0-9]{1,2}))?W?|(?<given>[0-9]{1,2})(L|W|#(?<count>[1-5])))\z")]
     private static partial Regex SpecialDayPattern();

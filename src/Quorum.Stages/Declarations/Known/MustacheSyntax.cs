@@ -14,7 +14,7 @@ internal static class MustacheSyntax
     /// <returns>The first error, or null. Text after a tag that changes the delimiters is not checked.</returns>
     public static SyntaxError? Check(string template)
     {
-        var sections = new Stack<(string Name, string Tag, int At)>();
+        var sections = new Stack<(string Name, string Tag, int Offset)>();
         var end = 0;
         while (template.IndexOf(Open, end, StringComparison.Ordinal) is var offset and >= 0)
         {
@@ -46,13 +46,16 @@ internal static class MustacheSyntax
                     break;
                 case '/':
                     if (!sections.TryPop(out var open)) return new(tag, offset, $"{tag} closes no section", "delete it");
-                    if (open.Name != name) return new(tag, offset, $"{tag} does not close {open.Tag}", $"write {EndOf(open.Name)} first");
+                    if (open.Name != name)
+                        return new(tag, offset, $"{tag} does not close {open.Tag}", $"write {ClosingTag(open.Name)} first");
                     break;
             }
         }
 
-        return sections.TryPop(out var left) ? new(left.Tag, left.At, $"{left.Tag} is never closed", $"add {EndOf(left.Name)}") : null;
+        return sections.TryPop(out var left)
+            ? new(left.Tag, left.Offset, $"{left.Tag} is never closed", $"add {ClosingTag(left.Name)}")
+            : null;
     }
 
-    private static string EndOf(string section) => $"{Open}/{section}{Close}";
+    private static string ClosingTag(string section) => $"{Open}/{section}{Close}";
 }

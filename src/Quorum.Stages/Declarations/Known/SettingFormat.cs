@@ -29,7 +29,7 @@ internal sealed class SettingFormat(string[] specWords)
         "memory" => ExpectedUnless((EsValue.Bytes(value) ?? EsValue.Percent(value)) is not null, "a size or a percentage"),
         "share" => ExpectedUnless((EsValue.PercentOrRatio(value) ?? EsValue.Bytes(value)) is not null, "a percentage or a size"),
         "whole" => CheckBounds(value, EsValue.Integer(value), "a whole number", bound => $"{bound:0}"),
-        "thousandths" => CheckBounds(value, EsValue.Number(value) * 1000, "a number", Thousandths),
+        "thousandths" => CheckBounds(value, EsValue.Number(value) * 1000, "a number", FormatThousandths),
         "time" => CheckBounds(value, EsValue.Milliseconds(value), "a time span such as 30s,", bound => $"{bound:0}ms"),
         "size" => CheckBounds(value, EsValue.Bytes(value), "a size such as 50mb,", bound => $"{bound:0}b"),
         "level" => CheckChoice(LogLevels, value),
@@ -39,7 +39,7 @@ internal sealed class SettingFormat(string[] specWords)
 
     private static bool IsCron(string value) => value == "" || new Cron(value) is { Interval: null, Problem: null };
 
-    private static string Thousandths(double bound) => (bound / 1000).ToString(CultureInfo.InvariantCulture);
+    private static string FormatThousandths(double bound) => (bound / 1000).ToString(CultureInfo.InvariantCulture);
 
     private static string? ExpectedUnless(bool isValid, string expected) => isValid ? null : expected;
 

@@ -56,7 +56,7 @@ internal sealed class Vocabulary(params string[] lists)
     }
 
     /// <summary>Whether an index could match both patterns.</summary>
-    public static bool Overlap(string a, string b)
+    public static bool PatternsOverlap(string a, string b)
     {
         if (!a.Contains('*') || !b.Contains('*')) return Matches(a, b) || Matches(b, a);
 

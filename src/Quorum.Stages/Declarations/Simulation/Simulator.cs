@@ -116,7 +116,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
 
     private static JsonObject TemplateRequest(JsonObject body)
     {
-        // Use a very high priority, so that the template conflicts with no other, not even its own stored version. The Objections class
+        // Use a very high priority, so that the template conflicts with no other, not even its own stored version. DefinitionValidator
         // checks for real conflicts.
         body["priority"] = int.MaxValue - 1L;
         if (body["template"]?["settings"] is not JsonObject settings) return body;

@@ -11,7 +11,7 @@ namespace Quorum.Declarations.Simulation;
 internal sealed class WriteValidation(ElasticsearchClient deployClient, ElasticsearchClient superuser)
 {
     /// <summary>The temporary name under which definitions are tested. No index or user refers to it.</summary>
-    private const string Name = "quorum-trial";
+    private const string TemporaryName = "quorum-trial";
 
     /// <returns>A line for each change that the node refuses.</returns>
     public async Task<List<RefusedDefinition>> RefusalsAsync(ChangeSet set, ClusterContent content, CancellationToken cancellation)
@@ -24,19 +24,19 @@ internal sealed class WriteValidation(ElasticsearchClient deployClient, Elastics
         if (settings.Count > 0 && await TrySettingsAsync(settings, cancellation) is not null)
         {
             // Elasticsearch reports only the first invalid setting, so test each setting separately.
-            foreach (var setting in settings) Record(setting, await TrySettingsAsync([setting], cancellation));
+            foreach (var setting in settings) AddRefusal(setting, await TrySettingsAsync([setting], cancellation));
         }
 
         foreach (var kind in (Kind[])[Kind.Ilm, Kind.Role])
         {
-            var temporaryId = new Id(kind, Name);
+            var temporaryId = new Id(kind, TemporaryName);
             var needsCleaning = content.Stored.ContainsKey(temporaryId);
             foreach (var definition in wanted)
             {
                 if (BodyFor(kind, definition) is not { } body) continue;
 
                 needsCleaning = true;
-                Record(definition, await TryPutAsync(superuser, temporaryId.Path, body, cancellation));
+                AddRefusal(definition, await TryPutAsync(superuser, temporaryId.Path, body, cancellation));
             }
 
             if (needsCleaning) await superuser.PutOrDeleteDefinitionAsync(temporaryId.Path, body: null, cancellation);
@@ -44,11 +44,11 @@ internal sealed class WriteValidation(ElasticsearchClient deployClient, Elastics
 
         return refusals;
 
-        void Record(Definition definition, string? reason)
+        void AddRefusal(Definition definition, string? reason)
         {
             if (reason is null) return;
 
-            reason = reason.Replace(Name, definition.Id.Name).ReplaceLineEndings(" ");
+            reason = reason.Replace(TemporaryName, definition.Id.Name).ReplaceLineEndings(" ");
             refusals.Add(new(definition.Id, reason, $"{definition.Location}: Elasticsearch refuses {definition.Id}: {reason}"));
         }
     }
@@ -78,11 +78,11 @@ internal sealed class WriteValidation(ElasticsearchClient deployClient, Elastics
         var request = new JsonObject
         {
             ["transient"] = new JsonObject(values),
-            ["persistent"] = new JsonObject { ["search.max_buckets"] = Name },
+            ["persistent"] = new JsonObject { ["search.max_buckets"] = TemporaryName },
         };
 
         var reason = await TryPutAsync(deployClient, Kind.Setting.Api, request, cancellation);
-        var isDeliberateError = reason?.Contains(Name, StringComparison.Ordinal) == true;
+        var isDeliberateError = reason?.Contains(TemporaryName, StringComparison.Ordinal) == true;
         return isDeliberateError ? null : reason?.Replace("transient setting", "setting");
     }
 

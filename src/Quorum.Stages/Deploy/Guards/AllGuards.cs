@@ -17,9 +17,10 @@ internal static class AllGuards
         Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync),
 
         // Keep "history" (refuses an outdated checkout) before "version" (refuses a downgrade). A checkout from before an upgrade fails
-        // both, and only the first failure counts. It must be "history", because that failure triggers the fallback in RefusedJob, which
-        // lets a CI job renew expiring certificates without deploying.
-        Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Evaluate, HistoryGuards.List),
+        // both, and only the first failure counts. It must be "history", because that failure triggers the fallback in BlockedDeployment,
+        // which lets a CI job renew expiring certificates without deploying.
+        Guard.Of(
+            "history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Evaluate, HistoryGuards.PrintRemovals),
         Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Evaluate, VersionGuards.AddNote) with
         {
             CheckOffline = earlier => VersionGuards.Evaluate(earlier.VersionStep) is { } step
@@ -46,7 +47,7 @@ internal static class AllGuards
             MayStayUnchecked = true,
         },
 
-        Guard.Of("lost-secrets", Provision, SecretGuards.ReadLossAsync, SecretGuards.Evaluate) with
+        Guard.Of("lost-secrets", Provision, SecretGuards.ReadLostSecretsAsync, SecretGuards.Evaluate) with
         {
             MayStayUnchecked = true,
         },
@@ -55,7 +56,7 @@ internal static class AllGuards
             OnlyPredicts = "UpdateGuards and SlotGuard, on Pulumi's own preview",
             CheckOffline = earlier => earlier.CheckUpdateIsSafe(),
         },
-        Guard.Of("tls", Provision, SecretGuards.ReadTlsAsync, SecretGuards.CheckTlsStaysOn) with
+        Guard.Of("tls", Provision, SecretGuards.SettingsIfTlsAsync, SecretGuards.CheckTlsStaysOn) with
         {
             OnlyPredicts = "SecurityChoice, after the stack's update",
             CheckOffline = earlier => earlier.HadTls ? SecretGuards.CheckTlsStaysOn(earlier.Settings) : null,
@@ -67,7 +68,7 @@ internal static class AllGuards
         },
 
         Guard.Of("certificates", Rolling, SecretGuards.ReadCertificateDatesAsync, SecretGuards.Evaluate) with { MayStayUnchecked = true },
-        Guard.Of("task-conditions", Rolling, NodeGuards.ReadConditionsAsync, NodeGuards.Evaluate, NodeGuards.AddNote) with
+        Guard.Of("task-conditions", Rolling, NodeGuards.ReadPreconditionsAsync, NodeGuards.Evaluate, NodeGuards.AddNote) with
         {
             MayStayUnchecked = true,
             ProvisionMayRepair = true,
@@ -77,7 +78,7 @@ internal static class AllGuards
 
         Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true, ProvisionMayRepair = true },
         Guard.Of("definitions", FirstStop, NodeGuards.RequireDefinitionsAsync),
-        Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadDataAsync, VersionGuards.Evaluate, VersionGuards.AddNote),
+        Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadUpgradeDataAsync, VersionGuards.Evaluate, VersionGuards.AddNote),
         Guard.Of("roll", FirstStop, NodeGuards.ReadRollAsync, NodeGuards.Evaluate) with
         {
             OnlyPredicts = "AllRules, before each step of the roll",
@@ -139,7 +140,7 @@ internal static class AllGuards
         catch (Exception failure)
             when (run.IsPreview && (failure is NotCheckedException || (guard.MayStayUnchecked && IsAFailedRead(failure))))
         {
-            run.Unchecked.Add((guard.Name, failure.Message));
+            run.SkippedGuards.Add((guard.Name, failure.Message));
             return null;
         }
     }

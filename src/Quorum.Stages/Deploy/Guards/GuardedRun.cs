@@ -31,13 +31,13 @@ internal sealed record GuardedRun(
     /// The safety check that keeps an outdated checkout from removing changes that others have deployed. Null if the run does not change
     /// the cluster.
     /// </summary>
-    public RemovalGuard? Removals { get; init; }
+    public RemovalGuard? RemovalGuard { get; init; }
 
     public List<KeyValuePair<string, string>> Notes { get; } = [];
 
     public List<Problem> Warnings { get; } = [];
 
-    public List<(string Guard, string Why)> Unchecked { get; } = [];
+    public List<(string Guard, string Why)> SkippedGuards { get; } = [];
 
     public QuorumSettings Settings => Context.Settings;
 
@@ -48,8 +48,8 @@ internal sealed record GuardedRun(
     /// <summary>The Elasticsearch login to use. A preview uses the read-only user.</summary>
     public ClusterUse LoginUse => IsPreview ? ClusterUse.Smoke : ClusterUse.Deploy;
 
-    public IEnumerable<string> NotChecked =>
-        Unchecked.GroupBy(each => each.Why, each => each.Guard).Select(guards => $"{Words.List(guards)} ({guards.Key})");
+    public IEnumerable<string> SkippedGuardLines =>
+        SkippedGuards.GroupBy(each => each.Why, each => each.Guard).Select(guards => $"{Words.List(guards)} ({guards.Key})");
 
     /// <returns>Null in the preview of a first deployment.</returns>
     public async Task<ProvisionedCluster?> ClusterAsync()
@@ -60,7 +60,7 @@ internal sealed record GuardedRun(
         {
             if (IsPreview && await Context.CreateProvisionStage().FindOutputsAsync(Settings, Cancellation) is null) return null;
 
-            return Results.Found = await Context.FindClusterAsync(Cancellation);
+            return Results.ExistingCluster = await Context.FindClusterAsync(Cancellation);
         }
         catch (StageException failure) when (IsPreview && failure is not WrongStackException)
         {
@@ -75,7 +75,7 @@ internal sealed record GuardedRun(
     public Task<DeclaredPlan> ReadDeclaredPlanAsync() => Cached(async () =>
     {
         var roll = await PreviewRollAsync();
-        return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.Rolls);
+        return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.HasSteps);
     });
 
     /// <summary>
@@ -95,7 +95,7 @@ internal sealed record GuardedRun(
     }
 
     public StageOutcome AddTo(StageOutcome outcome) =>
-        outcome.With([.. Notes]).Warn(Warnings).Warn(NotChecked.Select(guards => $"not checked: {guards}"));
+        outcome.With([.. Notes]).Warn(Warnings).Warn(SkippedGuardLines.Select(guards => $"not checked: {guards}"));
 
     /// <summary>
     /// Computes a value once, and shares it between a preview's safety checks and its output. The value does not become stale, because a

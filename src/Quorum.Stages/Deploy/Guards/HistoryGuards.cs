@@ -11,17 +11,17 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Keeps a deployment from undoing the work of other runs.</summary>
 internal static class HistoryGuards
 {
-    public static async Task<ForeignChangeFacts?> ReadChangesAsync(GuardedRun run) => run.Removals is { } removals
+    public static async Task<ForeignChangeFacts?> ReadChangesAsync(GuardedRun run) => run.RemovalGuard is { } removals
         ? new(removals.Policy, await removals.ReadChangesAsync(run.Cancellation, onlyTheStack: run.Stage == GuardPoint.Provision))
         : null;
 
     public static Problem? Evaluate(ForeignChangeFacts foreign) => Problem.Of(foreign.Policy.Refusal(foreign.Changes));
 
-    public static void List(GuardedRun run, ForeignChangeFacts foreign) => run.Removals!.List(foreign.Changes);
+    public static void PrintRemovals(GuardedRun run, ForeignChangeFacts foreign) => run.RemovalGuard!.PrintRemovals(foreign.Changes);
 
     public static async Task<NextDeployment?> ReadNextDeploymentAsync(GuardedRun run)
     {
-        if (run.Removals is null) return null;
+        if (run.RemovalGuard is null) return null;
 
         var tag = run.Results.Built?.Tag ?? await run.Image.TagAsync(run.Cancellation);
         return await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
@@ -45,7 +45,7 @@ internal static class HistoryGuards
     /// </summary>
     public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run)
     {
-        var unfinished = run.Stage is null ? await run.Context.UnderWay.ReadAsync(run.Cancellation) : null;
+        var unfinished = run.Stage is null ? await run.Context.UnfinishedWorkStore.ReadAsync(run.Cancellation) : null;
         return new(await new OtherRun(run.Context).HolderAsync(run.Cancellation), unfinished ?? []);
     }
 
@@ -53,17 +53,18 @@ internal static class HistoryGuards
     /// Predicts, for Plan or a dry run, whether another command would block a later deployment. A running command gives only a warning,
     /// because it will probably have finished by then. An interrupted command gives an error if it must be completed first.
     /// </summary>
-    public static Problem? Evaluate(OtherWork work) => work.Holder is not null
-        ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and the cluster may change in the meantime")
+    public static Problem? Evaluate(OtherWork work) => work.LockHolder is not null
+        ? Problem.Warning(
+            $"{work.LockHolder} holds the cluster's lock, so a deployment must wait, and the cluster may change in the meantime")
         : Problem.Of(work.Unfinished.FirstOrDefault(BlocksAStage)?.NotFinishedError());
 
     private static bool BlocksAStage(WorkRecord earlier) =>
         new[] { Advice.ProvisionInfra, Advice.RollService }.Any(
-            stage => UnfinishedWorkRules.HandlingOf(stage, earlier) == WorkHandling.Waits);
+            stage => UnfinishedWorkRules.HandlingOf(stage, earlier) == WorkHandling.IsRefused);
 
     internal sealed record ForeignChangeFacts(RemovalPolicy Policy, List<ForeignChanges> Changes);
 
     internal sealed record ReleaseFacts(Deployed Deployed, QuorumSettings Settings);
 
-    internal sealed record OtherWork(string? Holder, IReadOnlyList<WorkRecord> Unfinished);
+    internal sealed record OtherWork(string? LockHolder, IReadOnlyList<WorkRecord> Unfinished);
 }

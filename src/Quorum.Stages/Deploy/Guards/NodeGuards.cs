@@ -20,7 +20,7 @@ internal static class NodeGuards
     /// <summary>
     /// Tests whether the ECS task execution role can access what the nodes need to start, such as the image and the secrets.
     /// </summary>
-    public static async Task<TaskConditions?> ReadConditionsAsync(GuardedRun run)
+    public static async Task<TaskPreconditions?> ReadPreconditionsAsync(GuardedRun run)
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
 
@@ -36,16 +36,16 @@ internal static class NodeGuards
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, httpClient, run.Context.Clock);
         var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
         var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);
-        var conditions = new TaskConditions(facts, skipped);
+        var conditions = new TaskPreconditions(facts, skipped);
         if (run.IsPreview && facts.RoleSession.Error is { } denied && Evaluate(conditions) is not null)
             throw new NotCheckedException(denied);
 
         return conditions;
     }
 
-    public static Problem? Evaluate(TaskConditions conditions) => Problem.Of(() => conditions.Require(new Progress<StageProgress>()));
+    public static Problem? Evaluate(TaskPreconditions conditions) => Problem.Of(() => conditions.Require(new Progress<StageProgress>()));
 
-    public static void AddNote(GuardedRun run, TaskConditions conditions) => run.Notes.Add(conditions.Require(run.Progress));
+    public static void AddNote(GuardedRun run, TaskPreconditions conditions) => run.Notes.Add(conditions.Require(run.Progress));
 
     public static async Task<DiagnosedProblem?> ReadWhyNoMasterAsync(GuardedRun run) =>
         await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyNoMasterAsync(run.LoginUse, run.Cancellation) : null;
@@ -89,16 +89,19 @@ internal static class NodeGuards
 
         // If another run holds the cluster's lock, do not predict that this roll would halt. The cluster may be unhealthy only because the
         // other run is still changing it.
-        var mayBeTemporary = roll.Halt is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
-        return mayBeTemporary ? roll with { Halt = null } : roll;
+        var mayBeTemporary = roll.HaltReason is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
+        return mayBeTemporary ? roll with { HaltReason = null } : roll;
     }
 
     public static Problem? Evaluate(RollPreview roll)
     {
         if (roll.Refusal is not null) return Problem.Of(roll.Refusal);
-        if (roll.Halt is { } halt) return new($"The roll would halt before it stops a node (rule {halt.Name}): {halt.Text}", halt.WayOut);
+        if (roll.HaltReason is { } halt)
+            return new($"The roll would halt before it stops a node (rule {halt.Name}): {halt.Text}", halt.WayOut);
 
-        return roll.Wait is { } wait ? Problem.Warning($"the roll would wait, and halt if this condition persists: {wait.Text}") : null;
+        return roll.WaitReason is { } wait
+            ? Problem.Warning($"the roll would wait, and halt if this condition persists: {wait.Text}")
+            : null;
     }
 
     private static async Task<string?> ImageInTheRegistryAsync(GuardedRun run) =>
@@ -108,12 +111,14 @@ internal static class NodeGuards
     /// Returns the cluster, or null if it does not respond. Checks are skipped in that case, because the roll may repair the cluster.
     /// </summary>
     private static async Task<ProvisionedCluster?> RespondingClusterAsync(GuardedRun run) =>
-        await run.ClusterAsync() is { } cluster && await cluster.WhyAwayAsync(run.LoginUse, run.Cancellation) is null ? cluster : null;
+        await run.ClusterAsync() is { } cluster && await cluster.WhyUnreachableAsync(run.LoginUse, run.Cancellation) is null
+            ? cluster
+            : null;
 
     private static Problem? RefusalBeforeRoll(DiagnosedProblem problem) => Problem.Of(
         new StageException($"No slot was touched, because {problem}.", problem.Remedy) { IsHeldBySlot = problem.Name == "other-cluster" });
 
-    internal sealed record TaskConditions(VerifyFacts Facts, ImmutableHashSet<string> SkippedRules)
+    internal sealed record TaskPreconditions(VerifyFacts Facts, ImmutableHashSet<string> SkippedRules)
     {
         public KeyValuePair<string, string> Require(IProgress<StageProgress> progress) =>
             Preflight.Require(Facts, Preflight.BeforeTheRoll, SkippedRules, progress);

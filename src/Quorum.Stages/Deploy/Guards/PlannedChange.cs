@@ -20,10 +20,11 @@ namespace Quorum.Deploy.Guards;
 /// <summary>
 /// Runs the safety checks for <c>Plan --since</c>. They compare the current plan with an earlier plan, and do not query AWS.
 /// </summary>
-/// <param name="final">The cluster's settings without the slots that the deployment removes.</param>
-internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster before, KeptPlan now, StackPlan stack, QuorumSettings final)
+/// <param name="finalSettings">The cluster's settings without the slots that the deployment removes.</param>
+internal sealed class PlannedChange(
+    QuorumSettings settings, EarlierCluster before, KeptPlan now, StackPlan stack, QuorumSettings finalSettings)
 {
-    public StageException? MissingPin { get; init; }
+    public StageException? MissingPinError { get; init; }
 
     public QuorumSettings Settings => settings;
 
@@ -35,9 +36,9 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     /// Refuses a base image that is not pinned to a digest. Only warns if the image is also unpinned on the pull request's target branch,
     /// as in a new repository.
     /// </summary>
-    public Problem? CheckPins() => MissingPin is not null && (now.Unpinned == before.Plan.Unpinned || now.Tag == before.Plan.Tag)
-        ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPin}")
-        : Problem.Of(MissingPin);
+    public Problem? CheckPins() => MissingPinError is not null && (now.Unpinned == before.Plan.Unpinned || now.Tag == before.Plan.Tag)
+        ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPinError}")
+        : Problem.Of(MissingPinError);
 
     public Problem? CheckSameStack() => Combine(
         Problem.Of(() => before.Identity.RequireSameCluster(before.Owner)),
@@ -51,7 +52,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     {
         var refusal = Combine(
             CheckSameStack() is null ? Problem.Of(RequireSafe) : null,
-            before.Present is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
+            before.Outputs is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
         return refusal is not null && refusal.Remedy.HasOption("--allow") ? WithProfileOverrideHint(refusal) : refusal;
     }
 
@@ -101,7 +102,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         var voters = before.PresentSlots.Where(slot => slot.MasterEligible).Select(slot => slot.Name).ToList();
         if (voters.Count > 0) change.RequireQuorum(voters, voters.Count);
 
-        UpdateGuards.Require(stack, before.Graph, final);
+        UpdateGuards.Require(stack, before.Graph, finalSettings);
     }
 
     private StageException? UpgradeWithReshapeError()

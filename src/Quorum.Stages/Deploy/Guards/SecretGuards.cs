@@ -9,7 +9,7 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Refuses a deployment whose keys or certificates are lost, expired or wrong.</summary>
 internal static class SecretGuards
 {
-    public static async Task<Loss?> ReadLossAsync(GuardedRun run)
+    public static async Task<LostSecrets?> ReadLostSecretsAsync(GuardedRun run)
     {
         await run.SkipIfReadOnlyRoleAsync();
         var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
@@ -24,7 +24,7 @@ internal static class SecretGuards
         static bool IsSlotCertificateOrKey(string name) => name.Split('/') is [.., "tls", _, _, "certificate" or "key"];
     }
 
-    public static Problem? Evaluate(Loss loss)
+    public static Problem? Evaluate(LostSecrets loss)
     {
         var keys = LostKey.FindIn(loss.Lost);
         if (!keys.TrueForAll(key => loss.Settings.Consent.Allows(key.AllowValue)))
@@ -35,10 +35,10 @@ internal static class SecretGuards
                 LostKey.NextSteps(keys, loss.Lost.Region));
         }
 
-        if (loss.WithoutSigner is []) return null;
+        if (loss.CertificatesWithoutCaKey is []) return null;
 
         return new(
-            $"The infrastructure was not changed: SSM is missing {Words.List(loss.WithoutSigner)}. Quorum cannot reissue "
+            $"The infrastructure was not changed: SSM is missing {Words.List(loss.CertificatesWithoutCaKey)}. Quorum cannot reissue "
                 + $"certificates, because the CA's key ({loss.Lost.Names.CurrentCa}) is missing too.",
             $"do not restart any slot; either store the CA's key in SSM again, "
                 + $"or copy the matching file (ca.crt, node.crt or node.key) from the slot's running "
@@ -46,7 +46,7 @@ internal static class SecretGuards
     }
 
     /// <summary>Returns the run's <c>QuorumSettings</c> if the cluster exists and uses TLS, and null otherwise.</summary>
-    public static async Task<QuorumSettings?> ReadTlsAsync(GuardedRun run) =>
+    public static async Task<QuorumSettings?> SettingsIfTlsAsync(GuardedRun run) =>
         await run.ClusterAsync() is null || await run.Context.Store.ReadTlsAsync(run.Cancellation) is null ? null : run.Settings;
 
     public static Problem? CheckTlsStaysOn(QuorumSettings settings) => Problem.Of(() =>
@@ -55,7 +55,7 @@ internal static class SecretGuards
     public static async Task RequireHttpsAsync(GuardedRun run)
     {
         var source = run.Settings.Infra.HttpsCertificate;
-        if (source.Length == 0 || await ReadTlsAsync(run) is null || await run.ClusterAsync() is not { } cluster) return;
+        if (source.Length == 0 || await SettingsIfTlsAsync(run) is null || await run.ClusterAsync() is not { } cluster) return;
 
         await run.SkipIfReadOnlyRoleAsync();
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
@@ -77,6 +77,6 @@ internal static class SecretGuards
 
     public static Problem? Evaluate(CertificateDates dates) => Problem.Of(dates.RefusalIfExpired());
 
-    /// <param name="WithoutSigner">The lost certificates that cannot be reissued because the CA's key is missing.</param>
-    internal sealed record Loss(QuorumSettings Settings, LostParameters Lost, List<string> WithoutSigner);
+    /// <param name="CertificatesWithoutCaKey">The lost certificates that cannot be reissued because the CA's key is missing.</param>
+    internal sealed record LostSecrets(QuorumSettings Settings, LostParameters Lost, List<string> CertificatesWithoutCaKey);
 }

@@ -6,7 +6,7 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Refuses an Elasticsearch version that would break the nodes or is incompatible with their data.</summary>
 internal static class VersionGuards
 {
-    public static async Task<VersionStep?> ReadStepAsync(GuardedRun run) => await run.Context.Versions.ReadStepAsync(run.Cancellation);
+    public static async Task<VersionStep?> ReadStepAsync(GuardedRun run) => await run.Context.VersionCheck.ReadStepAsync(run.Cancellation);
 
     public static Problem? Evaluate(VersionStep step) => Problem.Of(() => step.Require());
 
@@ -15,8 +15,10 @@ internal static class VersionGuards
         if (run.Stage != GuardPoint.Rolling) run.Notes.Add(step.Require());
     }
 
-    public static async Task<UpgradeData?> ReadDataAsync(GuardedRun run) =>
-        await run.ClusterAsync() is { } cluster ? await run.Context.Versions.ReadDataAsync(cluster, run.LoginUse, run.Cancellation) : null;
+    public static async Task<UpgradeData?> ReadUpgradeDataAsync(GuardedRun run) =>
+        await run.ClusterAsync() is { } cluster
+            ? await run.Context.VersionCheck.ReadDataAsync(cluster, run.LoginUse, run.Cancellation)
+            : null;
 
     public static Problem? Evaluate(UpgradeData data) => Problem.Of(() => data.Require());
 

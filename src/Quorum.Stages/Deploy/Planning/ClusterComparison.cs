@@ -26,11 +26,11 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var present = StackSlots.ClusterOf(state.Graph);
         var infra = await InfraAsync(state.Graph, present, cancellation);
 
-        var guard = new RemovalGuard(context, confirm: null) { Command = Advice.Deploy, IsPreview = true };
+        var guard = new RemovalGuard(context, confirm: null) { RerunCommand = Advice.Deploy, IsPreview = true };
         var guarded = new GuardedRun(context, new() { Image = checkout.Image }, new Progress<StageProgress>(), cancellation)
         {
             IsPreview = true,
-            Removals = guard,
+            RemovalGuard = guard,
         };
         var problems = await AllGuards.ProblemsAsync(guarded);
         var stack = await NullOnFailureAsync(guarded.StackPlanAsync());
@@ -41,38 +41,38 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             : $"nothing to build or push: {checkout.Image.Name(tag)} is in the registry";
 
         var roll = await guarded.PreviewRollAsync();
-        var checklist = await context.Versions.ChecklistAsync(roll.Cluster, cancellation);
-        var runningVersions = await NullOnFailureAsync(context.Versions.RunningAsync(cancellation));
+        var checklist = await context.VersionCheck.ChecklistAsync(roll.Cluster, cancellation);
+        var runningVersions = await NullOnFailureAsync(context.VersionCheck.RunningAsync(cancellation));
         var declared = await guarded.ReadDeclaredPlanAsync();
-        var definitionRemovals = declared.Changes && roll.Cluster is not null
+        var definitionRemovals = declared.HasChanges && roll.Cluster is not null
             ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
             : null;
         var next = await NextDeployment.ReadAsync(context, tag, cancellation);
         var expiries = await PlannedExpiries.ReadAsync(context, roll.Cluster, cancellation);
         string[] warnings =
-            [.. new[] { roll.HoldWarning }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings];
+            [.. new[] { roll.RollbackWarning }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings];
 
         return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
         {
             Slots = present?.Slots ?? [],
-            Versions = roll.HoldWarning is null ? runningVersions ?? [] : [],
-            Restarts = roll.PlanRestarts,
-            Rolls = roll.Rolls,
+            Versions = roll.RollbackWarning is null ? runningVersions ?? [] : [],
+            Restarts = roll.Restarts,
+            HasRollSteps = roll.HasSteps,
             PushesImage = digest is null,
             Stack = stack,
 
             // The embedded AWS reports a stack change even for an edit that has no effect. For a local cluster, therefore compare the
             // planned stack outputs with the deployed outputs instead.
             ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
-            ChangesDeclared = declared.Changes,
+            ChangesDefinitions = declared.HasChanges,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
             Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. definitionRemovals ?? []],
             RollbackNote = await guard.DescribeRevertAsync(cancellation),
-            OtherEffects = [.. expiries.Effects(changesDeclarations: declared.Changes)],
+            OtherEffects = [.. expiries.Effects(changesDeclarations: declared.HasChanges)],
             Differences = [.. next.Changes().Union(RestartCause.Of(next))],
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
             Notes = [.. declared.Notes, .. roll.Notes],
-            ComparisonNote = guarded.Unchecked is [] ? null : $"Not checked: {string.Join("; ", guarded.NotChecked)}.",
+            ComparisonNote = guarded.SkippedGuards is [] ? null : $"Not checked: {string.Join("; ", guarded.SkippedGuardLines)}.",
         };
     }
 
@@ -94,10 +94,10 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
 
     private async Task<InfraPlan> InfraAsync(ResourceGraph stack, InfraOutputs? present, CancellationToken cancellation)
     {
-        var kept = await new LeavingSlots(context).SettingsWithLeavingAsync(StackSlots.Of(stack), cancellation);
-        var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(kept, stack), cancellation);
-        if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
-            infra = infra with { Billed = await ResourcesAfterDrainAsync(present) };
+        var settingsWithLeaving = await new LeavingSlots(context).SettingsWithLeavingAsync(StackSlots.Of(stack), cancellation);
+        var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(settingsWithLeaving, stack), cancellation);
+        if (present is not null && settingsWithLeaving.Infra.Kept.Leaving.Length > 0)
+            infra = infra with { BilledGraph = await ResourcesAfterDrainAsync(present) };
         return await checkout.WithPricesAsync(infra, whyNotQuery: null, cancellation);
     }
 

@@ -32,10 +32,11 @@ internal sealed class DeploymentPlanner(StageContext context)
         var refusal = Problem.ToException(facts.Problems);
         var warnings = facts.Problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
         var unusedOverrideWarnings = facts.Slots is not null && refusal is null ? Settings.Consent.UnusedWarnings : [];
-        return new(_checkout.WithWarnings(facts.Image), facts.Resources, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, savedPlan)
+        return new(
+            _checkout.WithWarnings(facts.ImageText), facts.ResourcesText, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, savedPlan)
         {
             Effects = effects,
-            Declared = facts.Declared,
+            Declared = facts.DeclaredText,
             Kibana = facts.Kibana,
             Refusal = refusal,
             AdministratorSteps = _checkout.AdministratorWarning(facts.Stack?.Steps ?? []),
@@ -93,10 +94,10 @@ internal sealed class DeploymentPlanner(StageContext context)
         List<PlanEffect> effects =
         [
             .. nodeEffects,
-            .. PlanEffect.If(nodeEffects is [] && facts.Rolls, "run the roll below"),
+            .. PlanEffect.If(nodeEffects is [] && facts.HasRollSteps, "run the roll below"),
             .. PlanEffect.If(nodeEffects is [] && facts.PushesImage, "push a new image"),
             .. stackEffects,
-            .. PlanEffect.If(facts.ChangesDeclared, "apply changes from cluster/"),
+            .. PlanEffect.If(facts.ChangesDefinitions, "apply changes from cluster/"),
             .. PlanEffect.If(facts.Kibana is not null, "change Kibana"),
             .. facts.OtherEffects,
         ];

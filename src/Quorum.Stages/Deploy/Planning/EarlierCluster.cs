@@ -20,10 +20,10 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
     /// <summary>Whether the checkout and the earlier plan describe two separate clusters, each with its own Pulumi stack.</summary>
     public bool IsOfAnotherCluster => !Identity.BelongsTo(Owner) && !StateLocation.MayEqual(Identity.StateLocation);
 
-    public InfraOutputs? Present =>
+    public InfraOutputs? Outputs =>
         field ??= Graph.Outputs.ValueKind == JsonValueKind.Object ? StackSlots.Of(Graph) : null;
 
-    public IReadOnlyList<SlotOutputs> PresentSlots => Present?.Slots ?? [];
+    public IReadOnlyList<SlotOutputs> PresentSlots => Outputs?.Slots ?? [];
 
     public List<string> LeavingSlots =>
         [.. PresentSlots.Select(slot => slot.Name).Except(settings.Infra.Slots.Select(slot => slot.Name))];

@@ -30,7 +30,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var stack = BalancerGuard.WithReplacement(StackPlan.Between(before.Graph, infra.Graph), before.Graph, final.Infra);
 
         var tag = await checkout.Image.TagAsync(cancellation);
-        var kept = await checkout.ToSavedPlanAsync(tag, infra, cancellation);
+        var currentPlan = await checkout.ToSavedPlanAsync(tag, infra, cancellation);
         var image = tag == _earlier.Tag ? "the image does not change" : $"the image changes, and gets the tag {checkout.Image.Name(tag)}";
         var restarts = Restarts(new(settings, infra.Graph, tag), tag).ToList();
         var roll = restarts switch
@@ -48,17 +48,22 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Restarts = restarts,
             Stack = stack,
             ChangesOutputs = infra.ChangesOutputs,
-            ChangesDeclared = declared.Changes,
-            Kibana = KibanaChange(kept.KibanaTag),
-            Removals = [.. before.Present is null ? [] : Removals.OfStack(before.Graph, settings.Infra), .. DefinitionRemovals(kept)],
+            ChangesDefinitions = declared.HasChanges,
+            Kibana = KibanaChange(currentPlan.KibanaTag),
+            Removals =
+            [
+                .. before.Outputs is null ? [] : Removals.OfStack(before.Graph, settings.Infra),
+                .. DefinitionRemovals(currentPlan)
+            ],
             OtherEffects =
             [
                 .. PlanEffect.If(_earlier.Release != QuorumRelease.Current, $"be the first deployment with Quorum {QuorumRelease.Current}"),
             ],
-            Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPinError }),
+            Problems = AllGuards.Problems(
+                new(settings, before, currentPlan, stack, final) { MissingPinError = checkout.Image.MissingPinError }),
             Notes = [.. declared.Notes],
             ComparisonNote = ComparisonNote(),
-            Differences = DifferencesTo(kept),
+            Differences = DifferencesTo(currentPlan),
         };
     }
 
@@ -74,26 +79,27 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     private IEnumerable<Removal> DefinitionRemovals(KeptPlan currentPlan)
     {
         var cuts = checkout.Declarations.RetentionCutsSince(_earlier.Values).Select(cut => new Removal(cut) { IsRetentionCut = true });
-        var gone = (_earlier.Declared ?? []).Keys.Except((currentPlan.Declared ?? []).Keys);
-        return cuts.Concat(gone.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
+        var removedIds = (_earlier.Declared ?? []).Keys.Except((currentPlan.Declared ?? []).Keys);
+        return cuts.Concat(
+            removedIds.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
     }
 
     /// <summary>Returns the cluster's settings as they will be at the end of the deployment, without the slots that it removes.</summary>
     private QuorumSettings FinalSettings()
     {
-        if (before.Present is null) return settings;
+        if (before.Outputs is null) return settings;
 
         var released = new Released { Slots = before.LeavingSlots, Allow = settings.Provision.Allow, Settled = true };
         return settings with
         {
-            Infra = SlotKeeping.Keep(settings.Infra, before.Present, released),
+            Infra = SlotKeeping.Keep(settings.Infra, before.Outputs, released),
             Provision = settings.Provision with { Allow = [.. released.Allow, .. before.LeavingSlots.Select(DriftGuard.GroupOf)] },
         };
     }
 
     private IEnumerable<SlotNote> Restarts(SlotRevisions wanted, string tag)
     {
-        var hashes = _earlier.Revisions ?? (before.Present is null ? [] : new SlotRevisions(settings, before.Graph, _earlier.Tag).Hashes);
+        var hashes = _earlier.Revisions ?? (before.Outputs is null ? [] : new SlotRevisions(settings, before.Graph, _earlier.Tag).Hashes);
         foreach (var (current, next) in before.PresentSlots.Join(wanted.Slots, slot => slot.Name, slot => slot.Name, ValueTuple.Create))
         {
             if (tag != _earlier.Tag)
@@ -107,8 +113,8 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
 
     private string? KibanaChange(string? tag)
     {
-        var changesAddress = before.Present?.Kibana?.HasAddressOf(settings.Infra) == false;
-        var resizes = before.Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.MinGiB) != settings.Infra.KibanaMemory;
+        var changesAddress = before.Outputs?.Kibana?.HasAddressOf(settings.Infra) == false;
+        var resizes = before.Outputs?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.MinGiB) != settings.Infra.KibanaMemory;
         if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"restarts with {settings.Infra.KibanaMemory} GiB of memory";
         if (tag == _earlier.KibanaTag) return changesAddress ? "restarts, because the address changes" : null;
         if (tag is null) return "removed";

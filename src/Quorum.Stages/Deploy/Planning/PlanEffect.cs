@@ -57,7 +57,7 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
     public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
     {
         var losses = removals.Where(removal => removal.Verb is not (Removal.RemoveSlotVerb or "remove Kibana"))
-            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.ReEnableVerb);
+            .Where(removal => !removal.AffectsAccess || removal.Verb == Removal.ReEnableVerb);
         return Removal.Lines(losses.OrderByDescending(removal => removal.IsRetentionCut)) switch
         {
             [] => [],
@@ -66,7 +66,7 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
         };
     }
 
-    public static IEnumerable<PlanEffect> If(bool happens, string headlinePhrase) => happens ? [new(headlinePhrase)] : [];
+    public static IEnumerable<PlanEffect> If(bool condition, string headlinePhrase) => condition ? [new(headlinePhrase)] : [];
 
     private static IEnumerable<PlanEffect> Of(string verb, IEnumerable<SlotNote> slots)
     {

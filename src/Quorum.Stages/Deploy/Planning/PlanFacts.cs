@@ -10,8 +10,8 @@ namespace Quorum.Deploy.Planning;
 /// The data from which <see cref="DeploymentPlanner"/> builds a plan. It comes from comparing the checkout with a cluster or an earlier
 /// plan, or from the checkout alone.
 /// </summary>
-/// <param name="Image">The text of the plan's image section. Resources, Roll and Declared are the texts of the other sections.</param>
-internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources, string Roll, string Declared)
+/// <param name="ImageText">The text of the plan's image section. Resources, Roll and Declared are the texts of the other sections.</param>
+internal sealed record PlanFacts(InfraPlan Infra, string ImageText, string ResourcesText, string Roll, string DeclaredText)
 {
     /// <summary>The current slots, or null if there is no cluster or earlier plan to compare with.</summary>
     public IReadOnlyList<SlotOutputs>? Slots { get; init; }
@@ -21,7 +21,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
     public IReadOnlyList<SlotNote> Restarts { get; init; } = [];
 
     /// <summary>Whether the roll has any steps, including steps that restart no node.</summary>
-    public bool Rolls { get; init; }
+    public bool HasRollSteps { get; init; }
 
     public bool PushesImage { get; init; }
 
@@ -30,7 +30,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
 
     public bool ChangesOutputs { get; init; }
 
-    public bool ChangesDeclared { get; init; }
+    public bool ChangesDefinitions { get; init; }
 
     /// <summary>What would happen to Kibana, or null.</summary>
     public string? Kibana { get; init; }

@@ -31,7 +31,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     /// safety check has failed, because an administrator could not deploy the plan either.
     /// </summary>
     private IEnumerable<string> Warnings =>
-        plan is { Refusal: null, AdministratorSteps: { } needed } ? [needed, .. plan.Warnings] : plan.Warnings;
+        plan is { Refusal: null, AdministratorSteps: { } adminSteps } ? [adminSteps, .. plan.Warnings] : plan.Warnings;
 
     private IEnumerable<(string Title, string Text)> Sections
     {

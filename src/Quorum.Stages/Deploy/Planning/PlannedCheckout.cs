@@ -54,13 +54,14 @@ internal sealed class PlannedCheckout(StageContext context)
     /// </summary>
     public string? AdministratorWarning(IReadOnlyList<PlannedStep> steps)
     {
-        const int shown = 8;
+        const int maxShown = 8;
         var adminOnly = DriftGuard.ByHand(steps).Select(step => step.Name).Order(StringComparer.Ordinal).ToList();
         var hasDeployRole = Settings.Infra.GitHubRepository != "" || adminOnly.Contains(DriftGuard.DeployRole);
         if (adminOnly.Count == 0 || !hasDeployRole) return null;
 
         var command = Advice.ProvisionInfra.With("--profile", Settings.Profile);
-        return $"This commit changes resources that the workflows' IAM role has no permission to change: {Words.List(adminOnly, shown)}. "
+        return $"This commit changes resources that the workflows' IAM role has no permission to change: "
+             + $"{Words.List(adminOnly, maxShown)}. "
             + $"No workflow can deploy this commit until an administrator of the account checks it out and runs {command}";
     }
 }

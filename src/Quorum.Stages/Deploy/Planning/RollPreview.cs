@@ -23,7 +23,7 @@ namespace Quorum.Deploy.Planning;
 
 /// <summary>What RollService would do, step by step, or why the steps are not known yet.</summary>
 /// <param name="Refusal">Why the cluster cannot be changed to the declared slots.</param>
-internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? Cluster, StageException? Refusal = null)
+internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluster? Cluster, StageException? Refusal = null)
 {
     public const string ImpossibleVersionChange = "A roll cannot make this version change, even with --allow-versions";
 
@@ -39,13 +39,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private const string RenewalReason = "to renew the certificates";
 
     /// <summary>The running slots that get a new task.</summary>
-    public IReadOnlyList<SlotNote> PlanRestarts { get; private init; } = [];
+    public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
     /// <summary>
     /// A warning that Deploy would not update the nodes, because the checkout still contains changes that were rolled back. Null if Deploy
     /// may update the nodes.
     /// </summary>
-    public string? HoldWarning { get; private init; }
+    public string? RollbackWarning { get; private init; }
 
     /// <summary>
     /// Notes about outdated instances and skipped safety rules, which the plan prints even if no slot restarts. Some entries may be empty
@@ -54,10 +54,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
     /// <summary>The safety rule that would halt the roll before any node is stopped.</summary>
-    public Finding? Halt { get; init; }
+    public Finding? HaltReason { get; init; }
 
     /// <summary>The first safety rule that is not satisfied yet, and would make the roll wait.</summary>
-    public Finding? Wait { get; private init; }
+    public Finding? WaitReason { get; private init; }
 
     /// <summary>Previews the roll. Only read permissions are needed: the preview queries Elasticsearch as the smoke test's user.</summary>
     /// <param name="cluster">The cluster, or null to look it up.</param>
@@ -88,43 +88,43 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         if (slotsToReplace.Count == 0) return this;
 
         var names = slotsToReplace.ConvertAll(slot => slot.Name);
-        var precedingText = Rolls || HoldWarning is not null ? Text : "";
+        var precedingText = HasSteps || RollbackWarning is not null ? Text : "";
         return this with
         {
             Text = $"{precedingText}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
-            Rolls = true,
-            Refusal = Refusal ?? await SecondVolumeAsync(context, names, cancellation),
-            PlanRestarts = [.. PlanRestarts, .. SlotNote.ForEachSlot(names, SpotRoll.Reason)],
+            HasSteps = true,
+            Refusal = Refusal ?? await DuplicateVolumeRefusalAsync(context, names, cancellation),
+            Restarts = [.. Restarts, .. SlotNote.ForEachSlot(names, SpotRoll.Reason)],
         };
     }
 
     private static async Task<RollPreview> DuringRollbackAsync(
         RollbackInEffect rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        var dates = await cluster.Certificates.ReadAsync(cancellation);
-        var renews = dates is { AreNodesDue: true };
+        var expiries = await cluster.Certificates.ReadAsync(cancellation);
+        var renews = expiries is { AreNodesDue: true };
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
         var resizedSlots = await new NewInstanceTypes(context, cluster).FindSlotsToResizeAsync(cancellation);
         var rollingBack = await rollback.SlotsLeftAsync(cancellation);
         var secrets = await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation);
         var keystoreReason = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
 
-        var lines = string.Concat((dates?.PlanLines(restartsSlots: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
-        foreach (var move in NewInstanceTypes.Describe(resizedSlots)) lines += $"{move}\n";
+        var lines = string.Concat((expiries?.PlanLines(restartsSlots: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+        foreach (var resizeLine in NewInstanceTypes.Describe(resizedSlots)) lines += $"{resizeLine}\n";
         if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {keystoreReason}\n";
 
-        var rolls = rollback.IsUnfinished || renews || resizedSlots.Count > 0 || secrets.Count > 0 || dates is { IsCaDue: true };
-        var refusal = rollback.Refusal ?? await SecondVolumeAsync(context, resizedSlots.Select(slot => slot.Name), cancellation);
+        var rolls = rollback.IsUnfinished || renews || resizedSlots.Count > 0 || secrets.Count > 0 || expiries is { IsCaDue: true };
+        var refusal = rollback.Refusal ?? await DuplicateVolumeRefusalAsync(context, resizedSlots.Select(slot => slot.Name), cancellation);
         return new(lines, rolls, cluster, refusal)
         {
-            PlanRestarts =
+            Restarts =
             [
                 .. SlotNote.ForEachSlot(resizedSlots.Select(slot => slot.Name), SlotNote.NewInstance),
                 .. SlotNote.ForEachSlot(rollingBack, "to finish the rollback"),
                 .. SlotNote.ForEachSlot(renews ? present : [], RenewalReason),
                 .. SlotNote.ForEachSlot(secrets.Select(slot => slot.Key), keystoreReason),
             ],
-            HoldWarning = rollback.Warning,
+            RollbackWarning = rollback.Warning,
         };
     }
 
@@ -134,11 +134,11 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         if (await NextDeployment.ReadAsync(context, image.Tag, cancellation) is { IsHeldBack: true } next)
             return await DuringRollbackAsync(new(next, cluster), context, cluster, cancellation);
 
-        var dates = await cluster.Certificates.ReadAsync(cancellation);
+        var expiries = await cluster.Certificates.ReadAsync(cancellation);
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
 
-        var roll = await PlanRestartsAsync(context, cluster, image, steps, dates?.NextRenewal, cancellation);
-        var types = await new NewInstanceTypes(context, cluster).FindSlotsToResizeAsync(cancellation);
+        var roll = await PlanRestartsAsync(context, cluster, image, steps, expiries?.NextRenewalLabel, cancellation);
+        var slotsToResize = await new NewInstanceTypes(context, cluster).FindSlotsToResizeAsync(cancellation);
         var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
         string[] certificateChange = getsCertificate
             ? ["switch port 9200 to the new certificate (if its CA is new to your applications, Deploy first asks you to restart them)"]
@@ -148,27 +148,27 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .. certificateChange,
             .. VolumeGrowthLines(context, cluster.Infra),
             .. steps.Select(step => Describe(context, cluster.Infra, step)),
-            .. NewInstanceTypes.Describe(types),
+            .. NewInstanceTypes.Describe(slotsToResize),
         ];
 
         var text = Describe(roll, changes);
-        foreach (var line in dates?.PlanLines(restartsSlots: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
-        var oldInstancesNote = types.Count == 0 ? await cluster.Site.OnOldInstancesAsync(cancellation) : "";
+        foreach (var line in expiries?.PlanLines(restartsSlots: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
+        var oldInstancesNote = slotsToResize.Count == 0 ? await cluster.Site.DescribeOldInstancesAsync(cancellation) : "";
         if (oldInstancesNote.Length > 0) text += $"{oldInstancesNote}\n";
 
         if (roll?.Refusal is { } rollRefusal)
             refusal ??= ShapeChange.Refusal("Nothing was changed, because the new settings would force shards off a slot", [rollRefusal]);
         refusal ??= UpgradePathRefusal(context, roll);
-        refusal ??= await SecondVolumeAsync(context, types.Select(slot => slot.Name), cancellation);
+        refusal ??= await DuplicateVolumeRefusalAsync(context, slotsToResize.Select(slot => slot.Name), cancellation);
 
-        var rolls = changes.Count > 0 || roll is { NothingToDo: false } || dates is { IsCaDue: true };
+        var rolls = changes.Count > 0 || roll is { NothingToDo: false } || expiries is { IsCaDue: true };
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
-        if (dates is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = RenewalReason;
+        if (expiries is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = RenewalReason;
 
         if (roll is { NothingToDo: false } && await cluster.Site.ChangedSecureSettingsAsync(cancellation) is { Count: > 0 } changedKeys)
         {
-            var named = $"for the changed keystore: {Words.List(changedKeys)}";
-            why = why == SlotNote.NewDefinition ? named : $"{why}, and {named}";
+            var keystoreReason = $"for the changed keystore: {Words.List(changedKeys)}";
+            why = why == SlotNote.NewDefinition ? keystoreReason : $"{why}, and {keystoreReason}";
         }
 
         var rolled = roll?.Steps
@@ -179,7 +179,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         List<SlotNote> restarts =
         [
             .. SlotNote.ForEachSlot(withNewRoles, SlotNote.NewRoles),
-            .. SlotNote.ForEachSlot(types.Select(slot => slot.Name), SlotNote.NewInstance),
+            .. SlotNote.ForEachSlot(slotsToResize.Select(slot => slot.Name), SlotNote.NewInstance),
             .. SlotNote.ForEachSlot(rolled, why),
             .. SlotNote.ForEachSlot(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];
@@ -189,15 +189,16 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var keepsShape = steps.Count == 0 && !VolumeGrowthLines(context, cluster.Infra).Any();
         return new(text, rolls, cluster, refusal)
         {
-            PlanRestarts = restarts,
+            Restarts = restarts,
             Notes = [oldInstancesNote, roll?.SkippedRules ?? ""],
-            Halt = keepsShape ? roll?.Halt : null,
-            Wait = roll?.Steps.FirstOrDefault(step => step.TakesDown)?.Blocked,
+            HaltReason = keepsShape ? roll?.Halt : null,
+            WaitReason = roll?.Steps.FirstOrDefault(step => step.TakesDown)?.Blocked,
         };
     }
 
-    private static Task<StageException?> SecondVolumeAsync(StageContext context, IEnumerable<string> slots, CancellationToken stop) =>
-        new DuplicateVolumes(context.Aws.Ec2, context.Settings, stop).RefusalAsync([.. slots]);
+    private static Task<StageException?> DuplicateVolumeRefusalAsync(
+        StageContext context, IEnumerable<string> slots, CancellationToken token) =>
+        new DuplicateVolumes(context.Aws.Ec2, context.Settings, token).RefusalAsync([.. slots]);
 
     /// <summary>
     /// Refuses an Elasticsearch version change that a rolling restart cannot make. The AllowVersions parameter cannot override this check.
@@ -244,13 +245,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         // Every task definition lists the zones of all slots. To get that list right, also include the slots that are being removed or are
         // changing roles.
-        var others = cluster.Infra.Slots
+        var reshapedSlots = cluster.Infra.Slots
             .Where(slot => reshaped.Contains(slot.Name))
             .Select(slot => slot with { Leaving = true });
         var balancer = cluster.Infra.LoadBalancerDnsName ?? UnknownBalancer;
         var infra = cluster.Infra with
         {
-            Slots = [.. staying, .. others],
+            Slots = [.. staying, .. reshapedSlots],
             MastersInParameters = true,
             Snapshots = context.Settings.Infra.Snapshots,
             LoadBalancerDnsName = context.Settings.Infra.LoadBalancer ? balancer : null,
@@ -258,18 +259,21 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var site = new ProvisionedCluster(context, infra).Site;
         var goal = await site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation, renewal);
 
-        var running = steps
+        var slotsToStop = steps
             .Where(step => step.Kind is ReshapeKind.Stop or ReshapeKind.ChangeRoles)
             .SelectMany(step => step.Slots)
             .ToList();
-        var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => running.Contains(slot.Name)));
+        var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => slotsToStop.Contains(slot.Name)));
         var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
         var observed = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
 
         // A roll halts if it finds unexpected allocation or voting exclusions. Deploy ignores the exclusions that Quorum itself has set,
         // for example to drain a node, so the preview must ignore them too.
-        var unmarked = observed with { Cluster = new RemovalMarks(observed.Cluster, completeGoal).ClusterWithoutMarks(running) };
-        return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
+        var withoutOwnExclusions = observed with
+        {
+            Cluster = new RemovalMarks(observed.Cluster, completeGoal).ClusterWithoutMarks(slotsToStop)
+        };
+        return Planner.PlanRoll(withoutOwnExclusions, completeGoal, RollPolicies.For(context.Settings));
     }
 
     /// <summary>Returns the existing slots that are neither removed nor given new roles, with their new settings applied.</summary>
@@ -304,7 +308,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         {
             var slots = present.Slots.Where(slot => step.Slots.Contains(slot.Name));
             var slowest = slots.Select(slot => new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput)).MinBy(slot => slot.MiB)!;
-            return $"{step.Text}; {slowest.Advise(seconds, rate)}";
+            return $"{step.Text}; {slowest.FasterDrainAdvice(seconds, rate)}";
         }
 
         if (step.Kind != ReshapeKind.Remove) return step.Text;

@@ -4,8 +4,8 @@ namespace Quorum.Images.Config;
 
 /// <summary>The differences between the Elasticsearch and Kibana folders in <c>images/</c>, for code that handles both.</summary>
 /// <param name="Name">The name shared by the image folder, the program's home directory and its settings file.</param>
-/// <param name="Keystore">The SSM path of the team's secrets, relative to the cluster's parameter path.</param>
-internal sealed record ImageKind(string Name, string Keystore)
+/// <param name="KeystorePath">The SSM path of the team's secrets, relative to the cluster's parameter path.</param>
+internal sealed record ImageKind(string Name, string KeystorePath)
 {
     public static readonly ImageKind Elasticsearch = new("elasticsearch", "keystore");
     public static readonly ImageKind Kibana = new("kibana", "kibana/keystore");
@@ -17,6 +17,6 @@ internal sealed record ImageKind(string Name, string Keystore)
 
     /// <summary>Returns advice on how to move a secret to SSM.</summary>
     public Remedy StoreSecretAdvice(string setting = "SETTING") =>
-        $"store the secret in SSM as /quorum/CLUSTER/{Keystore}/{setting}, then remove it from images/{Name}; "
+        $"store the secret in SSM as /quorum/CLUSTER/{KeystorePath}/{setting}, then remove it from images/{Name}; "
         + $"for the command that stores it, see {Advice.Docs("keystore")}";
 }

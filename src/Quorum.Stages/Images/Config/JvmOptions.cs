@@ -14,9 +14,9 @@ internal sealed partial class JvmOptions(Findings findings)
     private static readonly string[] OptionVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
 
     private readonly List<(string File, int Line, string Name)> _removedOptions = [];
-    private readonly List<(string File, int Line, string Path)> _logs = [];
+    private readonly List<(string File, int Line, string Path)> _logPaths = [];
 
-    private bool _ignoresUnknown;
+    private bool _ignoresUnknownOptions;
     private Heap? _initialHeap;
     private Heap? _maxHeap;
 
@@ -87,7 +87,7 @@ internal sealed partial class JvmOptions(Findings findings)
     /// only a warning, because the base image may have an older Java that still accepts the option.</param>
     public void CheckRemovedOptions(int major)
     {
-        if (_ignoresUnknown) return;
+        if (_ignoresUnknownOptions) return;
 
         Remedy remedy = "delete it: Elasticsearch configures the garbage collector and its log";
         foreach (var (file, line, name) in _removedOptions)
@@ -101,7 +101,7 @@ internal sealed partial class JvmOptions(Findings findings)
     /// <summary>Warns of logs that Java could not open in Elastic's image. Call this after the last file has been read.</summary>
     public void CheckLogFolders()
     {
-        foreach (var (file, line, path) in _logs.Where(log => !WritableFile().IsMatch(log.Path)))
+        foreach (var (file, line, path) in _logPaths.Where(log => !WritableFile().IsMatch(log.Path)))
         {
             var problem = $"this option writes a log to {path}, but the image has no such writable folder, so Java would not start";
             findings.Warn(file, line, problem, "delete the option, or write the log into /usr/share/elasticsearch/logs");
@@ -111,7 +111,7 @@ internal sealed partial class JvmOptions(Findings findings)
     private void ReadLine(string file, int line, string text)
     {
         var match = Option().Match(text);
-        _ignoresUnknown |= text.EndsWith("-XX:+IgnoreUnrecognizedVMOptions", StringComparison.Ordinal);
+        _ignoresUnknownOptions |= text.EndsWith("-XX:+IgnoreUnrecognizedVMOptions", StringComparison.Ordinal);
 
         // Do not check an option that applies only to certain Java versions, such as 8-13:-XX:+UseConcMarkSweepGC. Quorum does not know
         // which Java version the base image has.
@@ -131,7 +131,7 @@ internal sealed partial class JvmOptions(Findings findings)
         }
         else if (SecretSettings.IsSecret(optionName) && option.Contains('='))
         {
-            var problem = $"{optionName} holds a secret, which {SecretSettings.InPlainText}";
+            var problem = $"{optionName} holds a secret, which {SecretSettings.PlainTextProblem}";
             findings.Warn(file, line, problem, "delete the option, or restrict who can pull the image");
         }
         else if (RemovedOptionPattern().IsMatch(option))
@@ -140,7 +140,7 @@ internal sealed partial class JvmOptions(Findings findings)
         }
         else if (LogOption().Match(option) is { Success: true } log)
         {
-            _logs.Add((file, line, log.Groups["path"].Value));
+            _logPaths.Add((file, line, log.Groups["path"].Value));
         }
         else
         {

@@ -42,7 +42,8 @@ internal sealed class KnownSettings
     public static bool ExistsInAnyVersion(string name) => Lists.Any(list => Matches(list._names, name));
 
     /// <summary>Returns true for an index setting that no known version accepts as a node setting.</summary>
-    public static bool IsOnlyForIndices(string name) => Family(name) == Index && Matches(IndexSettings, name) && !ExistsInAnyVersion(name);
+    public static bool IsOnlyForIndices(string name) =>
+        FirstSegment(name) == Index && Matches(IndexSettings, name) && !ExistsInAnyVersion(name);
 
     public bool Contains(string name) => Matches(_names, name) || Matches(ModuleSettings, name);
 
@@ -50,14 +51,14 @@ internal sealed class KnownSettings
     /// Returns true if the name is accepted only because it matches a pattern for X-Pack or module settings. The spelling of such a name
     /// cannot be checked.
     /// </summary>
-    public bool AcceptsUnchecked(string name) => Contains(name) && !Matches(_names, name);
+    public bool MatchesOnlyModulePattern(string name) => Contains(name) && !Matches(_names, name);
 
     /// <summary>
     /// Returns true if an unknown setting could be valid in another version: its first segment is known, and it is neither a removed
     /// setting nor a misspelling.
     /// </summary>
     public bool IsPlausible(string name) =>
-        _names.Any(known => Family(known) == Family(name)) && !ExistedInOlderVersion(name) && !IsMisspelt(name);
+        _names.Any(known => FirstSegment(known) == FirstSegment(name)) && !ExistedInOlderVersion(name) && !IsMisspelt(name);
 
     /// <summary>Returns true if a setting that this version does not know existed in an older version.</summary>
     public bool ExistedInOlderVersion(string name) => Lists.Any(older => older.Version < Version && older.Contains(name));
@@ -73,7 +74,7 @@ internal sealed class KnownSettings
     {
         var candidates =
             from pattern in _names.Concat(ModuleSettings)
-            where Family(name) != Index || !pattern.Contains('*')
+            where FirstSegment(name) != Index || !pattern.Contains('*')
             let known = FillWildcards(pattern, name)
             let allowedDistance = Math.Min(maxDistance, pattern.Length / 4)
             where Math.Abs(known.Length - name.Length) <= allowedDistance
@@ -84,7 +85,7 @@ internal sealed class KnownSettings
         return candidates.FirstOrDefault();
     }
 
-    private static string Family(string name) => name.Split('.')[0];
+    private static string FirstSegment(string name) => name.Split('.')[0];
 
     // An asterisk matches one user-defined segment of a name, such as the name of a remote cluster. A trailing asterisk matches all
     // remaining segments.

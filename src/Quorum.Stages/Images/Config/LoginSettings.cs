@@ -45,7 +45,9 @@ internal static class LoginSettings
         var turnsRealmOff = setting.IsOff && parts is [_, _, "enabled"] or [_, _, "authentication", "enabled"];
         var realm = turnsRealmOff ? Array.Find(RequiredRealms, each => each.Type == parts[0]) : null;
         if (realm is not null)
-            return new($"is false, which would lock out {realm.Users}", "delete the setting; other realms work alongside this realm");
+            return new(
+                $"is false, which would lock out {realm.AffectedUsers}",
+                "delete the setting; other realms work alongside this realm");
 
         return setting switch
         {
@@ -85,7 +87,7 @@ internal static class LoginSettings
                 firstEnabledRealm.First().File,
                 firstEnabledRealm.First().Line,
                 $"Elasticsearch {major} disables its default realms when any realm is configured, "
-                    + $"so configuring {firstEnabledRealm.Key} would lock out {missingRealm.Users}",
+                    + $"so configuring {firstEnabledRealm.Key} would lock out {missingRealm.AffectedUsers}",
                 $"add {RealmsSetting}.{missingRealm.Type}.default_{missingRealm.Type}.order: {missingRealm.Order}");
         }
 
@@ -93,5 +95,5 @@ internal static class LoginSettings
             setting.IsOff && setting.PartsBelow(RealmsSetting) is [_, _, "enabled"];
     }
 
-    private sealed record NeededRealm(string Type, string Users, int Order);
+    private sealed record NeededRealm(string Type, string AffectedUsers, int Order);
 }

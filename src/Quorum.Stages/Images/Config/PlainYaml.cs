@@ -16,7 +16,7 @@ internal sealed class PlainYaml : IParser
     private const int MaxExpansionSteps = 20_000, MaxDepth = 100;
 
     private readonly Queue<ParsingEvent> _events = new();
-    private int _steps;
+    private int _expansionSteps;
 
     private PlainYaml(IParser parser)
     {
@@ -125,8 +125,8 @@ internal sealed class PlainYaml : IParser
 
     private void RequireWithinLimits(YamlNode node, int depth)
     {
-        _steps++;
-        if (_steps > MaxExpansionSteps || depth > MaxDepth)
+        _expansionSteps++;
+        if (_expansionSteps > MaxExpansionSteps || depth > MaxDepth)
             throw new YamlException(node.Start, node.End, "The file is too large after its aliases are expanded");
     }
 

@@ -116,7 +116,7 @@ internal static partial class PluginList
     /// <returns>Null when the line names a plugin or is blank.</returns>
     private static Problem? ProblemWith(string lineText, string plugin)
     {
-        if (Login().IsMatch(lineText))
+        if (UrlCredentials().IsMatch(lineText))
             return new("the URL contains credentials, which would stay in the image's history", "use a URL without credentials");
 
         if (plugin.Contains("${", StringComparison.Ordinal))
@@ -124,7 +124,7 @@ internal static partial class PluginList
                 $"this line has an unsupported variable. {VersionVariable} is the only variable that is expanded",
                 "replace the unsupported variable with its value");
 
-        if (plugin.Length > 0 && !Plugin().IsMatch(plugin))
+        if (plugin.Length > 0 && !ValidPlugin().IsMatch(plugin))
             return new($"\"{plugin}\" is not a plugin", "write one name (analysis-icu), URL or zip file on each line");
 
         return null;
@@ -139,9 +139,9 @@ internal static partial class PluginList
     private static partial Regex Version();
 
     [GeneratedRegex(@"^[^#]*://[^/\s]*@")]
-    private static partial Regex Login();
+    private static partial Regex UrlCredentials();
 
     // A plugin is an official name, Maven coordinates, or a URL.
     [GeneratedRegex(@"^([a-z][a-z0-9-]*|\w[\w.-]*(:[\w.-]+){2}|https?://[!-~-[""\\]]+)\z")]
-    private static partial Regex Plugin();
+    private static partial Regex ValidPlugin();
 }

@@ -20,7 +20,7 @@ internal static partial class ProfilesSettings
         string.IsNullOrEmpty(settings.ElasticsearchYml) ? SettingsFile.Path : settings.ElasticsearchYml;
 
     /// <summary>Whether the path is named like <c>elasticsearch.staging.yml</c>.</summary>
-    public static bool IsProfileFile(string path) => Name().IsMatch(path);
+    public static bool IsProfileFile(string path) => ProfileFileName().IsMatch(path);
 
     /// <summary>Replaces the content of <c>config/elasticsearch.yml</c> in the build context with the profile's settings file.</summary>
     public static BuildContext Apply(BuildContext context, QuorumSettings settings, Findings findings)
@@ -45,7 +45,7 @@ internal static partial class ProfilesSettings
         return context with { Entries = [.. others.Append(profileEntry).OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
     }
 
-    public static void WarnInConfig(string path, Findings findings) => findings.Warn(
+    public static void WarnOfMisplacedFile(string path, Findings findings) => findings.Warn(
         path, null,
         "Elasticsearch does not read this file. It is still copied into every profile's image, so editing it causes needless restarts",
         $"to use the file as one profile's elasticsearch.yml, move it next to the Dockerfile, "
@@ -63,5 +63,5 @@ internal static partial class ProfilesSettings
     }
 
     [GeneratedRegex(@"^elasticsearch[._-][\w.-]+\.ya?ml\z")]
-    private static partial Regex Name();
+    private static partial Regex ProfileFileName();
 }

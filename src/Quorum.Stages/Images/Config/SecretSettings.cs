@@ -7,7 +7,7 @@ namespace Quorum.Images.Config;
 /// <summary>Finds passwords and keys that would be pushed with the image. Messages never include the secret values.</summary>
 internal static partial class SecretSettings
 {
-    public const string InPlainText = "would be pushed in clear text with the image";
+    public const string PlainTextProblem = "would be pushed in clear text with the image";
 
     public static Remedy PrivateKeyAdvice(ImageKind kind)
     {
@@ -43,7 +43,7 @@ internal static partial class SecretSettings
         var isKibana = kind == ImageKind.Kibana;
         if (!isKibana && SecureSettingName().IsMatch(name))
         {
-            var problem = $"{name} {InPlainText}, and Elasticsearch reads this setting only from its keystore";
+            var problem = $"{name} {PlainTextProblem}, and Elasticsearch reads this setting only from its keystore";
             findings.Refuse(file, setting.Line, problem, kind.StoreSecretAdvice(name));
             return true;
         }
@@ -54,9 +54,9 @@ internal static partial class SecretSettings
         var isSetting = name.Contains('.');
         var remedy = kind.StoreSecretAdvice(isKibana && isSetting ? name : SecureVariant(name));
         if (isKibana && isSetting && IsSecret(name))
-            findings.Refuse(file, setting.Line, $"{name} is a secret and {InPlainText}", remedy);
+            findings.Refuse(file, setting.Line, $"{name} is a secret and {PlainTextProblem}", remedy);
         else
-            findings.Warn(file, setting.Line, $"{name} holds a secret, which {InPlainText}", remedy);
+            findings.Warn(file, setting.Line, $"{name} holds a secret, which {PlainTextProblem}", remedy);
         return true;
     }
 
@@ -70,7 +70,8 @@ internal static partial class SecretSettings
             var secret = reachesImage ? SecretIn(Comment().Match(text).Value) : null;
             if (secret is null) continue;
 
-            findings.Warn(file.Path, line, $"the comment with {secret} {InPlainText}", "delete the comment if it contains a real secret");
+            findings.Warn(
+                file.Path, line, $"the comment with {secret} {PlainTextProblem}", "delete the comment if it contains a real secret");
         }
     }
 
@@ -81,7 +82,7 @@ internal static partial class SecretSettings
         var name = CommentedOutSetting().Match(comment).Groups["name"].Value;
         if (IsSecret(name)) return name;
 
-        return Login().IsMatch(comment) ? "credentials in a URL" : null;
+        return UrlCredentials().IsMatch(comment) ? "credentials in a URL" : null;
     }
 
     private static string SecureVariant(string name)
@@ -91,7 +92,7 @@ internal static partial class SecretSettings
     }
 
     private static bool HoldsSecret(string name, string value) =>
-        Login().IsMatch(value) || HasPrivateKey(value) || (IsSecret(name) && !NonSecretValue().IsMatch(value));
+        UrlCredentials().IsMatch(value) || HasPrivateKey(value) || (IsSecret(name) && !NonSecretValue().IsMatch(value));
 
     [GeneratedRegex("""
         ^((s3\.client\.[^.]+|discovery\.ec2)\.(access_key|secret_key|session_token|proxy\.(username|password))
@@ -118,7 +119,7 @@ internal static partial class SecretSettings
     private static partial Regex NonSecretValue();
 
     [GeneratedRegex(@"://[^/\s:@]+:[^/\s@$]+@")]
-    private static partial Regex Login();
+    private static partial Regex UrlCredentials();
 
     [GeneratedRegex(@"(?<=^(xpack|reindex)\..*\.)\w*(password|passphrase)\z")]
     private static partial Regex SuffixWithSecureVariant();

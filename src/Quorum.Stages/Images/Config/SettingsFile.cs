@@ -31,7 +31,7 @@ internal sealed partial class SettingsFile
 
     // Elasticsearch 8.x fills in ${NAME} before it parses the file, so those braces are not YAML syntax.
     // Two private-use characters take their place while the file is parsed here.
-    private const char Open = '\uE000';
+    private const char MaskedOpenBrace = '\uE000';
     private const char MaskedCloseBrace = '\uE001';
 
     private readonly OrderedDictionary<string, Setting> _settings = [];
@@ -53,7 +53,7 @@ internal sealed partial class SettingsFile
     {
         if (RefuseUnprintable(file, findings)) return [];
 
-        var masked = file with { Text = Placeholder().Replace(file.Text, $"$${Open}$1{MaskedCloseBrace}") };
+        var masked = file with { Text = Placeholder().Replace(file.Text, $"$${MaskedOpenBrace}$1{MaskedCloseBrace}") };
         var parser = kind == ImageKind.Kibana ? PlainYaml.Open(masked, findings) : YamlSyntax.Open(masked, findings);
         if (parser is null) return [];
 
@@ -218,7 +218,7 @@ internal sealed partial class SettingsFile
         _parser.SkipThisAndNestedEvents();
     }
 
-    private static string Text(Scalar scalar) => scalar.Value.Replace(Open, '{').Replace(MaskedCloseBrace, '}');
+    private static string Text(Scalar scalar) => scalar.Value.Replace(MaskedOpenBrace, '{').Replace(MaskedCloseBrace, '}');
 
     private static string YamlKey(string name) => PlainName().IsMatch(name) ? name : Quote(name);
 

@@ -31,7 +31,7 @@ internal sealed partial class SettingsReview(
 
     private bool ReviewAndAccept(Setting setting)
     {
-        var settingProblem = PipelineSettings.Check(setting, nodes)
+        var settingProblem = ManagedSettings.Check(setting, nodes)
             ?? CheckLogFolder(setting)
             ?? CheckWatermark(setting)
             ?? ReindexFirewallCheck.Check(setting.Name, setting.Values, nodes.ReindexFrom);
@@ -88,7 +88,7 @@ internal sealed partial class SettingsReview(
     /// <summary>Warns of the quotes and spaces that a word processor or a web page leaves in a value.</summary>
     public static void CheckPastedCharacters(string file, Setting setting, string value, Findings findings)
     {
-        var pasted = PastedPattern().Match(value);
+        var pasted = TypographicCharacter().Match(value);
         if (!pasted.Success) return;
 
         var problem = $"the value of {setting.Name} has a pasted character ({pasted}), which is read as part of the value";
@@ -121,5 +121,5 @@ internal sealed partial class SettingsReview(
     private static partial Regex RootOwnedFolder();
 
     [GeneratedRegex(@"^[“„‘]|[\p{Cf}\p{Z}-[ ]]")]
-    private static partial Regex PastedPattern();
+    private static partial Regex TypographicCharacter();
 }

@@ -18,7 +18,7 @@ internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, Text
     /// <summary>
     /// Settings that can break Kibana's login. Quorum looks for them both in <c>kibana.yml</c> and in the Dockerfile's ENV instructions.
     /// </summary>
-    public static readonly string[] Names = [SecureCookies, SameSite, EnabledSetting, PublicUrl];
+    public static readonly string[] SettingNames = [SecureCookies, SameSite, EnabledSetting, PublicUrl];
 
     public void Check()
     {

@@ -67,7 +67,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     // Elastic's start script also reads settings from environment variables: SERVER_PORT sets server.port, for example.
     private static string? SettingOf(string variable)
     {
-        var names = ReservedSettings.Keys.Concat(KibanaLogin.Names).Concat(RemovedSettings.Names);
+        var names = ReservedSettings.Keys.Concat(KibanaLogin.SettingNames).Concat(RemovedSettings.Names);
         return names.FirstOrDefault(name => name.Replace('.', '_').ToUpperInvariant() == variable);
     }
 

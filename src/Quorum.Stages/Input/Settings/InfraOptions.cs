@@ -145,7 +145,7 @@ public static partial class InfraOptions
         if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } flag) return flag ? "true" : "false";
         if (!IsList(key.Name)) return value;
 
-        var items = key.Option.SeparatingPlus is { } separatorPattern
+        var items = key.Option.SeparatorPattern is { } separatorPattern
             ? Regex.Replace(value, separatorPattern, ",").Split(',', StringSplitOptions.RemoveEmptyEntries)
             : TypedText.SplitList(value);
         return items.Length == 0 ? value : string.Join(',', items);

@@ -95,11 +95,11 @@ internal sealed partial class JsonText
             var line = (int)error.LineNumber.GetValueOrDefault();
             var lineStart = line == 0 ? 0 : _lineEnds[line - 1] + 1;
             var offset = lineStart + (int)error.BytePositionInLine.GetValueOrDefault();
-            return (line + 1, $"not valid JSON: {Cause(offset)}");
+            return (line + 1, $"not valid JSON: {SyntaxErrorCause(offset)}");
         }
     }
 
-    private string Cause(int offset) => _bytes.AsSpan(Math.Min(offset, _bytes.Length)) switch
+    private string SyntaxErrorCause(int offset) => _bytes.AsSpan(Math.Min(offset, _bytes.Length)) switch
     {
         [] => "the text ends before every bracket and quote is closed",
         [> 127, ..] => "this line has a pasted character, such as a curly quote or a non-breaking space",

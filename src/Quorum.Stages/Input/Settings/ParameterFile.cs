@@ -38,18 +38,18 @@ public sealed record ParameterFile(string Name, string Text)
             if (key == "$schema") return;
             if (build.FindParameter(key) is not { } parameter || (parameter.Name != key && !parameter.OfEngine))
             {
-                problems.Add(new("JSON key", key, $"not a parameter of this build; {Hint(build, key)}") { Place = place });
+                problems.Add(new("JSON key", key, $"not a parameter of this build; {UnknownKeyHint(build, key)}") { Place = place });
             }
             else if (values.Find(each => each.Parameter == parameter) is { } earlier)
                 problems.Add(new("JSON key", key, $"already set on line {earlier.Place.Line}; keep one of them") { Place = place });
-            else if (WordsOf(parameter, value) is var words && words.Contains(null))
-                problems.AddRange(Unreadable(parameter, value, place));
+            else if (ValueTexts(parameter, value) is var words && words.Contains(null))
+                problems.AddRange(ValueProblems(parameter, value, place));
             else
                 values.Add(new(parameter, words!, place));
         }
     }
 
-    private static string Hint(BuildShape build, string key)
+    private static string UnknownKeyHint(BuildShape build, string key)
     {
         var option = InfraOptions.NearestKey(key);
         var parameter = build.NearestParameter(key);
@@ -62,15 +62,15 @@ public sealed record ParameterFile(string Name, string Text)
     /// <summary>
     /// Returns the problems with a value that cannot be parsed. For an object of options, only the invalid members are reported.
     /// </summary>
-    private static IEnumerable<InputProblem> Unreadable(BuildParameter parameter, JsonElement value, InputPlace place)
+    private static IEnumerable<InputProblem> ValueProblems(BuildParameter parameter, JsonElement value, InputPlace place)
     {
         if (parameter.Kind != ParameterKind.Pairs) return [Problem(value.GetRawText(), "expected text, a number, true or false")];
         if (value.ValueKind != JsonValueKind.Object)
             return [Problem(value.GetRawText(), """expected an object, e.g. { "natGateways": "one" }""")];
 
-        return value.EnumerateObject().Where(pair => Pair(pair) is null).SelectMany(OfOption);
+        return value.EnumerateObject().Where(pair => PairText(pair) is null).SelectMany(OptionProblems);
 
-        IEnumerable<InputProblem> OfOption(JsonProperty option)
+        IEnumerable<InputProblem> OptionProblems(JsonProperty option)
         {
             if (InfraOptions.FormatOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
                 return [Problem(option.Name, $"is not a known option; did you mean {near}?")];
@@ -79,45 +79,45 @@ public sealed record ParameterFile(string Name, string Text)
                     $"{{ {option} }}", """expected one plain value, or a list such as ["a", "b"]; semicolons are not allowed""")];
 
             return from member in option.Value.EnumerateObject()
-                   where Word(member.Value) is null
+                   where ScalarText(member.Value) is null
                    select Problem(
                        $"{{ \"{option.Name}\": {{ {member} }} }}",
                        $"expected one plain value for {member.Name}, such as a string; to set no value, delete the key {member.Name}");
         }
 
-        InputProblem Problem(string given, string right) => parameter.Problem(given.ReplaceLineEndings(" "), right, place);
+        InputProblem Problem(string given, string expectation) => parameter.Problem(given.ReplaceLineEndings(" "), expectation, place);
     }
 
     /// <returns>The value's items as strings, with null for each item that is nested too deeply.</returns>
-    private static string?[] WordsOf(BuildParameter parameter, JsonElement value) => value.ValueKind switch
+    private static string?[] ValueTexts(BuildParameter parameter, JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Null => [],
-        JsonValueKind.Object when parameter.Kind == ParameterKind.Pairs => [.. value.EnumerateObject().Select(Pair)],
+        JsonValueKind.Object when parameter.Kind == ParameterKind.Pairs => [.. value.EnumerateObject().Select(PairText)],
         not JsonValueKind.String when parameter.Kind == ParameterKind.Json => [JsonSerializer.Serialize(value)],
-        _ => Words(value),
+        _ => ItemTexts(value),
     };
 
-    private static string? Pair(JsonProperty pair)
+    private static string? PairText(JsonProperty pair)
     {
         var key = TypedText.Trim(pair.Name);
         if (InfraOptions.TakesJson(key) && IsFlat(pair.Value)) return $"{key}={JsonSerializer.Serialize(pair.Value)}";
 
-        var words = Words(pair.Value);
-        var arePlain = words.All(word => word?.Contains(';') == false);
-        return arePlain ? $"{key}={string.Join(',', words.Select(word => TypedText.Trim(word!)))}" : null;
+        var words = ItemTexts(pair.Value);
+        var areValid = words.All(word => word?.Contains(';') == false);
+        return areValid ? $"{key}={string.Join(',', words.Select(word => TypedText.Trim(word!)))}" : null;
     }
 
     private static bool IsFlat(JsonElement value) => value.ValueKind switch
     {
-        JsonValueKind.Object => value.EnumerateObject().All(member => Word(member.Value) is not null),
-        JsonValueKind.Array => !Words(value).Contains(null),
+        JsonValueKind.Object => value.EnumerateObject().All(member => ScalarText(member.Value) is not null),
+        JsonValueKind.Array => !ItemTexts(value).Contains(null),
         _ => false,
     };
 
-    private static string?[] Words(JsonElement value) =>
-        value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(Word)] : [Word(value)];
+    private static string?[] ItemTexts(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(ScalarText)] : [ScalarText(value)];
 
-    private static string? Word(JsonElement value) => value.ValueKind switch
+    private static string? ScalarText(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => value.GetString(),
         // Accept a number such as 300.0 as the integer 300.

@@ -36,7 +36,7 @@ public static partial class ParameterSchema
         var unlisted = new JsonObject { [@"^\$schema$"] = true };
         foreach (var parameter in build.Parameters.OrderBy(parameter => parameter.Name, StringComparer.Ordinal))
         {
-            if (parameter.IsListed) listed[parameter.Name] = Describe(parameter, build, skippableRules);
+            if (parameter.IsListed) listed[parameter.Name] = SchemaOf(parameter, build, skippableRules);
             else unlisted[$"^{Regex.Escape(parameter.Name)}$"] = true;
         }
 
@@ -64,7 +64,7 @@ public static partial class ParameterSchema
     private static string CollapseToOneLine(Match list) =>
         string.Join(' ', list.Value.Split('\n', StringSplitOptions.TrimEntries));
 
-    private static JsonObject Describe(BuildParameter parameter, BuildShape build, IReadOnlyList<string> skippableRules)
+    private static JsonObject SchemaOf(BuildParameter parameter, BuildShape build, IReadOnlyList<string> skippableRules)
     {
         var format = Setting.All.FirstOrDefault(setting => setting.Parameter == parameter.Name)?.Format ?? parameter.Form;
         var schema = parameter switch
@@ -72,29 +72,29 @@ public static partial class ParameterSchema
             // As in Nuke's own schema, a placeholder default value marks the parameter as a secret.
             { IsSecret: true } =>
                 new() { ["type"] = Array("string", "array", "null"), ["default"] = "Enter it with nuke :secrets" },
-            { Name: BuildShape.Target or BuildShape.Skip } => Names([.. build.Targets.Order(StringComparer.Ordinal)]),
-            { Name: nameof(QuorumSettings.SkipRules) } => Names(skippableRules),
-            { Name: InfraOptions.Parameter } => Options(),
+            { Name: BuildShape.Target or BuildShape.Skip } => NameListSchema([.. build.Targets.Order(StringComparer.Ordinal)]),
+            { Name: nameof(QuorumSettings.SkipRules) } => NameListSchema(skippableRules),
+            { Name: InfraOptions.Parameter } => InfraOptionsSchema(),
             { Name: nameof(QuorumSettings.NodeGroups) } => NodeGroupsSchema(),
-            { Kind: ParameterKind.Names } => Names(format.Choices),
+            { Kind: ParameterKind.Names } => NameListSchema(format.Choices),
             { Kind: ParameterKind.Array } => new()
             {
-                ["items"] = Value(parameter.Name, format),
+                ["items"] = ValueSchema(parameter.Name, format),
                 ["type"] = Array("array", "string", "number", "null"),
             },
-            _ => Value(parameter.Name, format),
+            _ => ValueSchema(parameter.Name, format),
         };
 
         if (parameter.Description is { } description) schema["description"] = description;
         return schema;
     }
 
-    private static JsonObject Options()
+    private static JsonObject InfraOptionsSchema()
     {
         var keys = new JsonObject();
         foreach (var key in InfraOptions.Keys)
         {
-            var value = Value(key, InfraOptions.FormatOf(key)!);
+            var value = ValueSchema(key, InfraOptions.FormatOf(key)!);
             var option = InfraConfigKeys.Find(key)?.Option;
             if (option is not null) value["description"] = Link().Replace(option.Description, "${text}");
             if (option?.Example is { } example)
@@ -117,11 +117,11 @@ public static partial class ParameterSchema
         {
             keys[key.Name] = key.Name switch
             {
-                nameof(NodeGroup.Roles) => Names([.. NodeRole.All, SlotSpec.CoordinatingOnly]),
+                nameof(NodeGroup.Roles) => NameListSchema([.. NodeRole.All, SlotSpec.CoordinatingOnly]),
                 nameof(NodeGroup.Heap) => PatternSchema(Anchored(NodeGroup.HeapPattern), "string", "null"),
                 nameof(NodeGroup.Attributes) => new() { ["type"] = Array("object", "null") },
                 nameof(NodeGroup.LoadBalancer) => PatternSchema(AnyCase("true|false"), "boolean", "string", "null"),
-                _ => Value(key.Name, ValueForm.Of(key)),
+                _ => ValueSchema(key.Name, ValueForm.Of(key)),
             };
         }
 
@@ -135,7 +135,7 @@ public static partial class ParameterSchema
     }
 
     // Bash completion reads the target names from the first list under "Skip", so "items" must come first.
-    private static JsonObject Names(IReadOnlyList<string>? choices)
+    private static JsonObject NameListSchema(IReadOnlyList<string>? choices)
     {
         if (choices is null) return new() { ["type"] = Array("array", "string", "null") };
 
@@ -147,9 +147,9 @@ public static partial class ParameterSchema
         };
     }
 
-    private static JsonObject Value(string name, ValueForm format)
+    private static JsonObject ValueSchema(string name, ValueForm format)
     {
-        if (format.IsList) return Names(format.Choices);
+        if (format.IsList) return NameListSchema(format.Choices);
         if (format.Type == typeof(IReadOnlyDictionary<string, string>)) return new() { ["type"] = Array("object", "string") };
         if (format.Choices is { } choices) return ChoiceSchema(choices, format.Type);
         if (format.Range is { } range) return RangeSchema(range.Min, range.Max);

@@ -40,7 +40,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     ];
 
     /// <summary>Describes how this run was started, so that suggested commands can repeat its profile and options.</summary>
-    public static Invocation Run(string profile, IReadOnlyList<string> arguments)
+    public static Invocation InvocationOf(string profile, IReadOnlyList<string> arguments)
     {
         var switches = All.Zip(Options)
             .Where(each => each.First.Format.Type == typeof(bool))

@@ -32,8 +32,10 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
     /// select the cluster, such as its account and region, always apply.</param>
     public QuorumSettings? WithFiles(Func<string, string?> readFile, bool ignoresOverrides)
     {
-        var shaping = Setting.All.Where(setting => setting.Propagation == OptionPropagation.Shape).Select(setting => setting.Parameter);
-        string[] onlyFromFiles = ignoresOverrides ? [.. shaping, InfraOptions.Parameter] : [];
+        var shapeParameters = Setting.All
+            .Where(setting => setting.Propagation == OptionPropagation.Shape)
+            .Select(setting => setting.Parameter);
+        string[] onlyFromFiles = ignoresOverrides ? [.. shapeParameters, InfraOptions.Parameter] : [];
         try
         {
             return input.WithFiles?.Invoke(readFile, onlyFromFiles) is { Problems: [] } other ? read(other) : null;

@@ -18,23 +18,25 @@ public static class SettingsReader
         {
             Root = root,
             Profile = profile,
-            AwsEndpoint = Uri.TryCreate(Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL"), UriKind.Absolute, out var at) ? at : null,
+            AwsEndpoint = Uri.TryCreate(Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL"), UriKind.Absolute, out var endpoint)
+                ? endpoint
+                : null,
             KnownVersions = KnownVersionsFile.OrBuiltIn(root),
         };
         foreach (var setting in Setting.All)
         {
             var (name, text) = (setting.Parameter, value(setting.Parameter) ?? "");
             if (text.Length == 0 && !setting.IsRequired) continue;
-            var (read, right) = Parse(setting.Format, text);
-            if (read is not null) setting.Property.SetValue(settings, read);
+            var (parsed, expected) = Parse(setting.Format, text);
+            if (parsed is not null) setting.Property.SetValue(settings, parsed);
             if (text.Length == 0 && !setting.Format.Type.IsEnum)
                 problems.Add(new(name, "", $"must be set with --{InputProblem.Kebab(name)} or in {ParameterFile.For(profile)}"));
-            else if (read is null) problems.Add(new(name, text, $"expected {right}"));
+            else if (parsed is null) problems.Add(new(name, text, $"expected {expected}"));
         }
 
         settings = InfraOptions.Apply(settings, value(InfraOptions.Parameter), problems);
-        var notNeeded = GroupDefault.Unused(settings.Infra).Select(unused => unused.Name).ToList();
-        problems.RemoveAll(problem => problem.Value.Length == 0 && notNeeded.Contains(problem.Parameter));
+        var unusedDefaults = GroupDefault.Unused(settings.Infra).Select(unused => unused.Name).ToList();
+        problems.RemoveAll(problem => problem.Value.Length == 0 && unusedDefaults.Contains(problem.Parameter));
 
         // Report each parameter only once, so that an unparsable value is not also reported as out of range. InfraOptions and NodeGroups
         // are exceptions, because they contain many values.
@@ -47,10 +49,12 @@ public static class SettingsReader
     }
 
     /// <returns>The parsed value (null if the text is invalid), and a description of the expected format.</returns>
-    private static (object? Value, string Right) Parse(ValueForm form, string text) => form.Type switch
+    private static (object? Value, string Expected) Parse(ValueForm form, string text) => form.Type switch
     {
         var type when type == typeof(int) =>
-            (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var whole) ? whole : null, "a whole number in digits"),
+            (
+                int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null,
+                "a whole number in digits"),
         var type when type == typeof(bool) => (bool.TryParse(text, out var flag) ? flag : null, "true or false"),
         { IsEnum: true } type => (
             form.Choices!.Contains(text, StringComparer.OrdinalIgnoreCase) ? Enum.Parse(type, text, ignoreCase: true) : null,

@@ -12,25 +12,33 @@ internal static class SettingsValidator
 {
     private const string LocalAccount = "000000000000";
 
-    private const string Version = @"^[1-9][0-9]?(\.(0|[1-9][0-9]{0,2})){2}\z";
+    private const string VersionPattern = @"^[1-9][0-9]?(\.(0|[1-9][0-9]{0,2})){2}\z";
 
-    private const string Digest = @"@sha[0-9]+:\w*\z";
+    private const string DigestPattern = @"@sha[0-9]+:\w*\z";
 
-    private const string RepositoryUri =
+    private const string RepositoryUriPattern =
         @"^(https?://)?([0-9]+\.dkr[.-]ecr[^/]*|public\.ecr\.aws/[^/]+|127\.0\.0\.1:[0-9]+)(/(?<name>[a-z0-9._/-]+))?";
 
     /// <returns>All problems. If a parameter has several problems, the most helpful one comes first.</returns>
-    public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => new[] { Repository(settings), Zones(settings) }
-        .Concat(settings.Infra.Validate().Select(problem => ByParameter(problem, settings)))
-        .Concat(Setting.All.Where(setting => setting.Key is null).Select(setting => Declared(setting, settings)))
-        .Concat([Region(settings), Account(settings), Security(settings), .. Image(settings), Architecture(settings), .. Roles(settings)])
+    public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => new[] { CheckRepository(settings), CheckZones(settings) }
+        .Concat(settings.Infra.Validate().Select(problem => ToInputProblem(problem, settings)))
+        .Concat(Setting.All.Where(setting => setting.Key is null).Select(setting => CheckRangeAndChoices(setting, settings)))
+        .Concat(
+        [
+            CheckRegion(settings),
+            CheckAccount(settings),
+            Security(settings),
+            .. CheckImage(settings),
+            CheckArchitecture(settings),
+            .. CheckRoles(settings)
+        ])
         .OfType<InputProblem>();
 
-    private static InputProblem ByParameter(ConfigProblem problem, QuorumSettings settings) => Setting.OfKey(problem.Key) is { } setting
+    private static InputProblem ToInputProblem(ConfigProblem problem, QuorumSettings settings) => Setting.OfKey(problem.Key) is { } setting
         ? new(setting.Parameter, problem.Value, problem.Right) { Instead = setting.Format.Clamped(setting.Property.GetValue(settings)) }
         : new(InfraOptions.Parameter, $"{problem.Key}={problem.Value}", problem.Right);
 
-    private static InputProblem? Declared(Setting setting, QuorumSettings settings) =>
+    private static InputProblem? CheckRangeAndChoices(Setting setting, QuorumSettings settings) =>
         (setting.Format, setting.Property.GetValue(settings)) switch
         {
             ({ Range: var (min, max) } form, int number) when number < min || number > max =>
@@ -40,7 +48,7 @@ internal static class SettingsValidator
             _ => null,
         };
 
-    private static InputProblem? Zones(QuorumSettings settings)
+    private static InputProblem? CheckZones(QuorumSettings settings)
     {
         const int zones = InfraConfigValidator.ZoneCount;
         const string why = "a cluster needs a master-eligible node in each of three zones to survive the loss of a zone, "
@@ -50,7 +58,7 @@ internal static class SettingsValidator
             : new("ZoneCount", $"{settings.ZoneCount}", $"expected {zones}: {why}") { Instead = $"{zones}" };
     }
 
-    private static InputProblem? Region(QuorumSettings settings)
+    private static InputProblem? CheckRegion(QuorumSettings settings)
     {
         var region = settings.Region;
         // EnumerableAllRegions is not used, because it also includes any unknown region name that was ever passed to the SDK.
@@ -61,7 +69,7 @@ internal static class SettingsValidator
         return new("DeployRegion", region, $"not a known AWS region{hint} If AWS has just opened this region, add --new-region {region}");
     }
 
-    private static InputProblem? Account(QuorumSettings settings) => settings is { OnThisMachine: false, AccountId: LocalAccount }
+    private static InputProblem? CheckAccount(QuorumSettings settings) => settings is { OnThisMachine: false, AccountId: LocalAccount }
         ? new(
             "DeployAccount",
             LocalAccount,
@@ -74,9 +82,9 @@ internal static class SettingsValidator
         : null;
 
     // Reject a repository URI that is given as the name. ECR would accept the URI as a name and create a second repository.
-    private static InputProblem? Repository(QuorumSettings settings)
+    private static InputProblem? CheckRepository(QuorumSettings settings)
     {
-        if (Regex.Match(settings.RepositoryName, RepositoryUri) is not { Success: true } uri) return null;
+        if (Regex.Match(settings.RepositoryName, RepositoryUriPattern) is not { Success: true } uri) return null;
         var name = uri.Groups["name"] is { Success: true } found ? found.Value : null;
         return new("RepositoryName", settings.RepositoryName, "expected the repository's name without the registry's address")
         {
@@ -84,16 +92,16 @@ internal static class SettingsValidator
         };
     }
 
-    private static IEnumerable<InputProblem> Image(QuorumSettings settings)
+    private static IEnumerable<InputProblem> CheckImage(QuorumSettings settings)
     {
         var (image, version) = (settings.BaseImage, settings.ElasticsearchVersion);
-        var isVersion = Regex.IsMatch(version, Version);
+        var isVersion = Regex.IsMatch(version, VersionPattern);
         if (!isVersion) yield return new("ElasticsearchVersion", version, "expected major.minor.patch without leading zeros, e.g. 8.19.26");
         // The default base image is derived from the version, so it needs no separate check.
         if (image == QuorumSettings.OfficialImages + version) yield break;
         var colon = image.LastIndexOf(':');
         var tag = colon > image.LastIndexOf('/') ? image[(colon + 1)..] : "";
-        var endOfLogin = Regex.Replace(image, Digest, "").LastIndexOf('@');
+        var endOfLogin = Regex.Replace(image, DigestPattern, "").LastIndexOf('@');
         if (endOfLogin >= 0)
             yield return new(
                 "BaseImage",
@@ -110,11 +118,11 @@ internal static class SettingsValidator
     }
 
     // A Graviton instance cannot run an amd64 image: ECS would place the task and the container would die with "exec format error".
-    private static InputProblem? Architecture(QuorumSettings settings)
+    private static InputProblem? CheckArchitecture(QuorumSettings settings)
     {
         // On the embedded AWS, every node runs on this machine's CPU, so the architecture of the instance type does not matter.
         if (settings.Cloud == CloudKind.Local) return null;
-        if (settings.NodeGroups != "") return ArchitectureOfGroups(settings);
+        if (settings.NodeGroups != "") return CheckGroupArchitectures(settings);
         if (InstanceTypes.Find(settings.InstanceType) is not { } type) return null;
         var (needed, processors) = type.Arm ? ("linux/arm64", "Graviton (arm64)") : ("linux/amd64", "x86-64");
         return settings.Platforms.Contains(needed) ? null : new(
@@ -124,7 +132,7 @@ internal static class SettingsValidator
                 + $"because SlotInstanceType {settings.InstanceType} has {processors} processors");
     }
 
-    private static InputProblem? ArchitectureOfGroups(QuorumSettings settings)
+    private static InputProblem? CheckGroupArchitectures(QuorumSettings settings)
     {
         var needed = settings.Infra.Slots.ToLookup(slot => QuorumSettings.PlatformOf(slot.InstanceType));
         var missing = needed.FirstOrDefault(slots => !settings.Platforms.Contains(slots.Key))?.First();
@@ -137,7 +145,7 @@ internal static class SettingsValidator
                 + $"of group '{missing.Group}' needs {QuorumSettings.PlatformOf(missing.InstanceType)}");
     }
 
-    private static IEnumerable<InputProblem> Roles(QuorumSettings settings) =>
+    private static IEnumerable<InputProblem> CheckRoles(QuorumSettings settings) =>
         from each in settings.Infra.Groups
         from role in each.Roles ?? []
         where System.Version.TryParse(settings.ElasticsearchVersion, out var version) && version < NodeRole.FirstVersionWith(role)

@@ -4,9 +4,9 @@ using System.Text.Unicode;
 namespace Quorum.Input.Text;
 
 /// <summary>Finds where a file is not UTF-8 text. It reads in blocks, so the file can have any size.</summary>
-/// <param name="ZeroLine">The first line with a NUL byte.</param>
-/// <param name="Invalid">The first byte that is not UTF-8.</param>
-internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)? Invalid)
+/// <param name="FirstNulLine">The first line with a NUL byte.</param>
+/// <param name="FirstInvalidByte">The first byte that is not UTF-8.</param>
+internal readonly record struct Utf8Check(int? FirstNulLine, (int Line, byte Value)? FirstInvalidByte)
 {
     private const int BlockBytes = 4096;
 
@@ -18,8 +18,8 @@ internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)?
     {
         get
         {
-            if (ZeroLine is { } nulLine) return (nulLine, "the text is UTF-16 or binary");
-            if (Invalid is { } invalid) return (invalid.Line, $"byte 0x{invalid.Value:X2} is not UTF-8");
+            if (FirstNulLine is { } nulLine) return (nulLine, "the text is UTF-16 or binary");
+            if (FirstInvalidByte is { } invalid) return (invalid.Line, $"byte 0x{invalid.Value:X2} is not UTF-8");
             return null;
         }
     }

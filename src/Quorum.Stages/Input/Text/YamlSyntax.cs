@@ -26,7 +26,7 @@ internal static partial class YamlSyntax
         var remainingError = FirstError(indented);
         if (remainingError is not { } remaining) return Parse(indented);
 
-        var (line, problem, remedy) = FirstWrongSpace(file) ?? remaining;
+        var (line, problem, remedy) = FirstWhitespaceError(file) ?? remaining;
         findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", remedy);
         return null;
     }
@@ -36,11 +36,11 @@ internal static partial class YamlSyntax
         EnclosedValue().Replace(text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
 
     // YamlDotNet reports the wrong line for a misplaced tab or non-breaking space, so this method finds the correct line.
-    private static SyntaxError? FirstWrongSpace(TextFile file)
+    private static SyntaxError? FirstWhitespaceError(TextFile file)
     {
         foreach (var (number, text) in file.Lines)
         {
-            if (WrongSpace().IsMatch(text))
+            if (InvalidWhitespace().IsMatch(text))
                 return new(number, "a tab or a non-breaking space is used instead of a normal space");
         }
 
@@ -92,7 +92,7 @@ internal static partial class YamlSyntax
     private static partial Regex EnclosedValue();
 
     [GeneratedRegex(@"^ *\t\s*[^\s#]|^[^#]*:\u00A0")]
-    private static partial Regex WrongSpace();
+    private static partial Regex InvalidWhitespace();
 
     internal sealed record SyntaxError(long Line, string Problem, string Remedy = SyntaxHint);
 }

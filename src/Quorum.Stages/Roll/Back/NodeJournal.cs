@@ -87,12 +87,12 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
     /// Returns true if the checkout's git history lacks the faulty commit that was rolled back, for example because the checkout is older.
     /// Quorum must then keep blocking the faulty change, because the next deployment from an up-to-date checkout would bring it back.
     /// </summary>
-    private bool LacksFaultyCommit(DeployedCommit? rejected)
+    private bool LacksFaultyCommit(DeployedCommit? faultyCommit)
     {
-        if (rejected is null) return false;
+        if (faultyCommit is null) return false;
 
         var checkout = new Checkout(Settings.Root);
-        var isOnAnotherBranch = !MainBranch.Of(Settings).IsCheckedOut && rejected.Base is null && checkout.IsReachable(rejected.Id);
-        return rejected.Commit.IsNewerThan(checkout) || (isOnAnotherBranch && !checkout.HeadContains(rejected.Id));
+        var isOnAnotherBranch = !MainBranch.Of(Settings).IsCheckedOut && faultyCommit.Base is null && checkout.IsReachable(faultyCommit.Id);
+        return faultyCommit.Commit.IsNewerThan(checkout) || (isOnAnotherBranch && !checkout.HeadContains(faultyCommit.Id));
     }
 }

@@ -31,13 +31,13 @@ internal sealed record RenewDueCommand : Command
         var renewal = cluster.Renewal(run.Progress);
         await renewal.RequireNoneExpiredAsync(run.Cancellation);
 
-        var https = await RenewHttpsAsync(run, cluster);
+        var httpsChange = await RenewHttpsAsync(run, cluster);
         var renewed = await renewal.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
         var isDue = !renewed.LacksCaKey && await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
         var hasNewSecrets = IsForADeployment && await HasNewSecretsAsync(cluster, run.Cancellation);
-        var needsRoll = isDue || hasNewSecrets || https == HttpsChange.Switched || run.Work.Resumed is not null;
+        var needsRoll = isDue || hasNewSecrets || httpsChange == HttpsChange.Switched || run.Work.Resumed is not null;
         var outcome = renewed.AddTo(needsRoll ? await RollAsync(run, cluster, hasNewSecrets) : NothingDue);
-        if (https != HttpsChange.WaitsForClients) return outcome;
+        if (httpsChange != HttpsChange.WaitsForClients) return outcome;
 
         return outcome
             .Warn("the nodes keep their current HTTPS certificate, because running applications may not trust the new certificate's CA yet")
@@ -47,10 +47,10 @@ internal sealed record RenewDueCommand : Command
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var dates = await (await run.ClusterAsync()).Certificates.ReadAsync(run.Cancellation);
-        if (dates?.RefusalIfExpired() is { } refusal) throw refusal;
+        var expiryDates = await (await run.ClusterAsync()).Certificates.ReadAsync(run.Cancellation);
+        if (expiryDates?.RefusalIfExpired() is { } refusal) throw refusal;
 
-        var steps = dates?.PlanLines(restartsSlots: dates.AreNodesDue).ToList() ?? [];
+        var steps = expiryDates?.PlanLines(restartsSlots: expiryDates.AreNodesDue).ToList() ?? [];
         return steps is [] ? NothingDue : StageOutcome.Planned(Name, $"would {Words.List(steps)}");
     }
 

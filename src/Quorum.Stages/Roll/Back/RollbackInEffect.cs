@@ -47,8 +47,9 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
     {
         var state = $"{deployed.ActiveRollbackMessage}, "
             + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git. ";
-        return deployment.Rollback?.ReappliedChanges is [_, ..] rejected
-            ? $"{state}This checkout still contains these rolled-back changes: {Words.List(rejected, RollbackVerdict.MaxChangesNamed)}. "
+        return deployment.Rollback?.ReappliedChanges is [_, ..] rolledBackChanges
+            ? $"{state}This checkout still contains these rolled-back changes: "
+                + $"{Words.List(rolledBackChanges, RollbackVerdict.MaxChangesNamed)}. "
                 + $"To deploy these changes after all: {deployment.OverrideAdvice}"
             : $"{state}Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
                 + $"If this checkout already contains the fix, deploy it with {deployment.OverrideAdvice}";
@@ -59,16 +60,17 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
     {
         var journal = new NodeJournal(cluster);
         var types = new NewInstanceTypes(run.Context, cluster);
-        var moving = await types.FindSlotsToResizeAsync(run.Cancellation);
-        if (moving.Count == 0)
+        var slotsToResize = await types.FindSlotsToResizeAsync(run.Cancellation);
+        if (slotsToResize.Count == 0)
         {
             await run.Context.Deployed.RecordAsync(journal.SlotsStep(deployment) with { State = StepState.Applied }, run.Cancellation);
             return null;
         }
 
-        foreach (var move in NewInstanceTypes.Describe(moving)) run.Progress.Report(new("reshape", move));
+        foreach (var move in NewInstanceTypes.Describe(slotsToResize)) run.Progress.Report(new("reshape", move));
 
-        var goal = await types.WithNewInstancesAsync(await _running.ResizedGoalAsync(moving, run.Cancellation), moving, run.Cancellation);
+        var goal = await types.WithNewInstancesAsync(
+            await _running.ResizedGoalAsync(slotsToResize, run.Cancellation), slotsToResize, run.Cancellation);
         var roll = new ProvedRoll(run.Context, cluster);
         return await journal.RecordAsync(
             [journal.SlotsStep(deployment)],

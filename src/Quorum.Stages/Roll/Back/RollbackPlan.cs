@@ -12,7 +12,8 @@ namespace Quorum.Roll.Back;
 /// <summary>Determines the task definition revision that each slot is rolled back to.</summary>
 internal sealed class RollbackPlan
 {
-    private const string DeployItAgain = "revert the unwanted change in the repository (except an Elasticsearch upgrade), then deploy";
+    private const string RevertAndDeployAdvice =
+        "revert the unwanted change in the repository (except an Elasticsearch upgrade), then deploy";
 
     public required InfraOutputs Infra { get; init; }
 
@@ -21,7 +22,7 @@ internal sealed class RollbackPlan
     /// <summary>The task definition revisions to roll back to, without those that have been deleted.</summary>
     public required IReadOnlyDictionary<string, Revision> PreviousRevisions { get; init; }
 
-    public required IReadOnlyDictionary<string, Revision> Present { get; init; }
+    public required IReadOnlyDictionary<string, Revision> CurrentRevisions { get; init; }
 
     public required IReadOnlyDictionary<string, SlotService> Services { get; init; }
 
@@ -41,7 +42,7 @@ internal sealed class RollbackPlan
     /// <summary>
     /// The secure settings added by the deployment that is being rolled back. The previous image might not start with them.
     /// </summary>
-    public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Change.Secrets)
+    public Dictionary<string, long> AddedSecrets => SecretsOf(CurrentRevisions).Concat(Change.Secrets)
         .ExceptBy(SecretsOf(PreviousRevisions).Keys, secret => secret.Key)
         .Where(secret => StoredSecrets.ContainsKey(secret.Key))
         .ToDictionary();
@@ -77,18 +78,18 @@ internal sealed class RollbackPlan
         if (PreviousRevisions.TryGetValue(slot.Name, out var previous)) return previous;
         if (Change.Revisions!.TryGetValue(slot.Name, out var arn))
             throw new StageException(
-                $"Quorum cannot roll back, because the previous task definition {arn} does not exist any more", DeployItAgain);
+                $"Quorum cannot roll back, because the previous task definition {arn} does not exist any more", RevertAndDeployAdvice);
 
         var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && PreviousRevisions.ContainsKey(each.Name));
         var template = sibling is null ? PreviousRevisions.Values.FirstOrDefault() : PreviousRevisions[sibling.Name];
-        if (!Present.TryGetValue(slot.Name, out var current) || template?.Version != current.Version) return null;
+        if (!CurrentRevisions.TryGetValue(slot.Name, out var current) || template?.Version != current.Version) return null;
 
         return current.WithImageOf(template!, isSameGroup: sibling is not null).WithSecrets(template!.Secrets, Infra);
     }
 
     private Revision? TargetOf(SlotOutputs slot, Revision previous)
     {
-        var current = Present.GetValueOrDefault(slot.Name, previous);
+        var current = CurrentRevisions.GetValueOrDefault(slot.Name, previous);
         var type = TaskDefinitionSpec.Smallest([slot.InstanceType, .. InstanceTypes[slot.Name]]);
         var secrets = StoredSecrets.IntersectBy(previous.Secrets.Keys, secret => secret.Key).ToDictionary();
         var target = previous.AdaptTo(current).WithHeapFor(type).WithSecrets(secrets, Infra);
@@ -106,14 +107,14 @@ internal sealed class RollbackPlan
 
     private void RequireNoRotation(Revision previous)
     {
-        if (Tls is null || previous.Certificate is not { } certificatePath) return;
+        if (Tls is null || previous.CertificateArn is not { } certificatePath) return;
         if (certificatePath.Contains($"/tls/{Tls.Certificates}/", StringComparison.Ordinal)) return;
 
         throw new StageException(
             $"Quorum cannot roll back to task definition {previous.Definition.Family}:{previous.Definition.Revision}: "
                 + "it ran with certificates that have been rotated since "
                 + $"(SSM parameter …{certificatePath[certificatePath.IndexOf("/tls/", StringComparison.Ordinal)..]})",
-            $"{DeployItAgain}; a deployment uses the current certificates");
+            $"{RevertAndDeployAdvice}; a deployment uses the current certificates");
     }
 
     private static void RequireSameRoles(SlotOutputs slot, Revision previous, Revision current)
@@ -128,12 +129,12 @@ internal sealed class RollbackPlan
 
     private void RequireSupportedPlatform(SlotOutputs slot)
     {
-        var needed = InstanceTypes[slot.Name].Select(QuorumSettings.PlatformOf);
-        if (PreviousPlatforms is null || needed.Except(PreviousPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
+        var neededPlatforms = InstanceTypes[slot.Name].Select(QuorumSettings.PlatformOf);
+        if (PreviousPlatforms is null || neededPlatforms.Except(PreviousPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
 
         throw new StageException(
             $"Quorum cannot roll back: {slot.Name} runs on {missing} now, but the previous image was built only for {PreviousPlatforms}.",
-            DeployItAgain);
+            RevertAndDeployAdvice);
     }
 
     private bool MayRunPreviousVersion(SlotOutputs slot, ElasticsearchVersion previous, ElasticsearchVersion current)

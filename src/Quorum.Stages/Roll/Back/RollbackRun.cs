@@ -66,16 +66,16 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
                 $"to undo any other change, revert its commit; to see what would then change, run {Advice.Plan}");
 
         var revisions = new RevisionStore(cluster);
-        var services = (await site.Ecs.ReadAsync(site.Present, cancellation)).Slots;
+        var services = (await site.Ecs.ReadAsync(site.PresentGoal, cancellation)).Slots;
         var previous = history.ManifestOf(change.Before ?? deployed.Nodes);
         return new RollbackRun(cluster, new(deployed, history), fallbackPoint, new()
         {
             Infra = cluster.Infra,
             Change = change,
             PreviousRevisions = await revisions.ReadAsync(change.Revisions, cancellation),
-            Present = await revisions.ReadCurrentAsync(cancellation),
-            Services = site.Present.Slots.Select(slot => slot.Name).Zip(services).ToDictionary(),
-            InstanceTypes = await site.TypesAsync(cancellation),
+            CurrentRevisions = await revisions.ReadCurrentAsync(cancellation),
+            Services = site.PresentGoal.Slots.Select(slot => slot.Name).Zip(services).ToDictionary(),
+            InstanceTypes = await site.InstanceTypesAsync(cancellation),
             StoredSecrets = await context.SecretVersionsAsync(cancellation),
             Tls = await site.Store.ReadTlsAsync(cancellation),
 
@@ -86,10 +86,10 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
     });
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
-    public List<string> SlotsLeft() => [.. plan.Targets().Except(plan.Present).Select(slot => slot.Key)];
+    public List<string> SlotsLeft() => [.. plan.Targets().Except(plan.CurrentRevisions).Select(slot => slot.Key)];
 
     /// <summary>Says which deployment is rolled back. Says nothing if no slot has that deployment's changes.</summary>
-    public IEnumerable<string> Announcement() => SlotsLeft() is [] ? [] : Notice.Lines(Changes()).Select(Redaction.Shared.Apply);
+    public IEnumerable<string> Announcement() => SlotsLeft() is [] ? [] : Notice.Lines(UndoneChanges()).Select(Redaction.Shared.Apply);
 
     /// <inheritdoc cref="RevisionStore.GoalAsync"/>
     public Task<Goal> GoalAsync(bool register, CancellationToken cancellation)
@@ -116,20 +116,20 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
         return await new NodeJournal(cluster).RecordAsync(
-            [Step()], () => roll.RunAsync(stage, goal, policy, run.Progress, run.Cancellation), run.Cancellation);
+            [HistoryStep()], () => roll.RunAsync(stage, goal, policy, run.Progress, run.Cancellation), run.Cancellation);
     }
 
     private static Remedy CopySecretRemedy(Remedy earlierSteps, KeyValuePair<string, long> secret) =>
         $"{earlierSteps}{Advice.To("Keystore").With("--keystore-setting", secret.Key).With("--keystore-version", secret.Value)}, then ";
 
-    private DeploymentStep Step()
+    private DeploymentStep HistoryStep()
     {
         var changesSlots = SlotsLeft() is not [] || record.Deployed.IsRollingBack;
         var isInHistory = changesSlots || Rejection is not null;
         return new(StepKind.Rollback, isInHistory ? StepState.Begun : StepState.Planned)
         {
             Actions = isInHistory ? [$"rollback of {Notice.DeploymentName}"] : null,
-            Changes = changesSlots ? [.. Changes().Select(change => change.Reversed())] : null,
+            Changes = changesSlots ? [.. UndoneChanges().Select(change => change.Reversed())] : null,
             Rejection = Rejection,
             RejectedSecrets = plan.AddedSecrets,
             SuspectSecrets = plan.Change.Secrets.IntersectBy(SecretsToRestore.Keys, secret => secret.Key).ToDictionary(),
@@ -137,7 +137,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
     }
 
     /// <summary>Lists the changes of the deployment that the rollback undoes.</summary>
-    private IEnumerable<Difference> Changes()
+    private IEnumerable<Difference> UndoneChanges()
     {
         var rejection = record.Deployed.IsRollingBack ? record.Deployed.Rejections[^1] : Rejection;
         var (good, bad) = (record.History.ManifestOf(rejection?.Good), record.History.ManifestOf(rejection?.Bad));

@@ -47,19 +47,25 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     /// <summary>Returns the target state for a roll that gives the current certificates to every slot that has an ECS service.</summary>
     public async Task<Goal> RenewedGoalAsync(CancellationToken cancellation)
     {
-        var dates = await cluster.Certificates.ReadAsync(cancellation);
+        var expiryDates = await cluster.Certificates.ReadAsync(cancellation);
         var currentRevisions = await _revisions.ReadCurrentAsync(cancellation);
 
         // Finish a certificate renewal that was interrupted, even if no certificate is due any more. A renewal puts a timestamp label on
         // each slot's task definition, so it has begun if any slot has the latest timestamp.
-        var hasRenewalBegun = currentRevisions.Values.Any(revision => revision.Renewal == dates?.State.Renewal);
-        var renewal = hasRenewalBegun || dates is { AreNodesDue: true } ? dates?.State.Renewal : null;
-        var renewed = dates is null ? [] : await cluster.Site.WithPresentCertificatesAsync(dates.State, cancellation, renewal);
+        var hasRenewalBegun = currentRevisions.Values.Any(revision => revision.Renewal == expiryDates?.State.Renewal);
+        var renewal = hasRenewalBegun || expiryDates is { AreNodesDue: true } ? expiryDates?.State.Renewal : null;
+        var renewedRevisions = expiryDates is null
+            ? []
+            : await cluster.Site.WithPresentCertificatesAsync(expiryDates.State, cancellation, renewal);
         var slots =
             from slot in cluster.PresentGoal.Slots
             where currentRevisions.ContainsKey(slot.Name)
             let now = currentRevisions[slot.Name]
-            select slot with { Target = renewed.GetValueOrDefault(slot.Name, now.Definition.TaskDefinitionArn), Version = now.Version };
+            select slot with
+            {
+                Target = renewedRevisions.GetValueOrDefault(slot.Name, now.Definition.TaskDefinitionArn),
+                Version = now.Version
+            };
         return new(cluster.Infra.ClusterName, slots);
     }
 

@@ -18,7 +18,9 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
 
     /// <summary>Returns the revision of each slot's service.</summary>
     public Task<Dictionary<string, Revision>> ReadCurrentAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        ReadFailedMessage, "ecs:Describe*", async () => await ReadAsync(await cluster.Site.CurrentAsync(cancellation), cancellation));
+        ReadFailedMessage,
+        "ecs:Describe*",
+        async () => await ReadAsync(await cluster.Site.CurrentRevisionsAsync(cancellation), cancellation));
 
     /// <summary>Reads the given revision of each slot. Deleted revisions are left out.</summary>
     public Task<Dictionary<string, Revision>> ReadAsync(IEnumerable<KeyValuePair<string, string>> arns, CancellationToken cancellation) =>

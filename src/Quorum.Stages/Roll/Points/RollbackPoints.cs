@@ -19,9 +19,11 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     {
         if (await ReadLastRollPointAsync(cancellation) is not { } point) return null;
 
-        var current = await cluster.Site.CurrentAsync(cancellation);
-        var isReached = !point.Revisions.Except(current).Any();
-        return isReached || !point.IsFinished || await FindChangedAsync(point.Revisions, current, cancellation) is not [] ? point : null;
+        var current = await cluster.Site.CurrentRevisionsAsync(cancellation);
+        var isAtRollbackPoint = !point.Revisions.Except(current).Any();
+        return isAtRollbackPoint || !point.IsFinished || await FindChangedAsync(point.Revisions, current, cancellation) is not []
+            ? point
+            : null;
     }
 
     /// <summary>
@@ -32,7 +34,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     {
         if ((await Store.ReadAsync(cancellation)).LastChange?.Revisions is not null) return;
         if (await ReadLastRollPointAsync(cancellation, throwIfUnknown: false) is not { } point) return;
-        if (await FindChangedAsync(point.Revisions, await cluster.Site.CurrentAsync(cancellation), cancellation) is []) return;
+        if (await FindChangedAsync(point.Revisions, await cluster.Site.CurrentRevisionsAsync(cancellation), cancellation) is []) return;
 
         await SaveFallbackPointAsync(point, cancellation);
     }
@@ -49,7 +51,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         if (Store.StepOf(StepKind.Nodes) is not { State: StepState.Planned or StepState.Begun } step) return;
 
         // A step that already has its point is recorded again, because the write may have failed the first time.
-        if (step.Point is null) step = await WithPointAsync(step, goal, roll, cancellation);
+        if (step.Point is null) step = await WithRollbackPointAsync(step, goal, roll, cancellation);
         await Store.RecordAsync(step with { State = StepState.Begun }, cancellation);
     }
 
@@ -60,11 +62,12 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     {
         if (Store.StepOf(StepKind.Nodes)?.Point is not { } point) return false;
 
-        var current = await cluster.Site.CurrentAsync(cancellation);
+        var current = await cluster.Site.CurrentRevisionsAsync(cancellation);
         return current.Keys.All(point.Revisions.ContainsKey) && await FindChangedAsync(point.Revisions, current, cancellation) is [];
     }
 
-    private async Task<DeploymentStep> WithPointAsync(DeploymentStep step, Goal goal, RollRecord roll, CancellationToken cancellation)
+    private async Task<DeploymentStep> WithRollbackPointAsync(
+        DeploymentStep step, Goal goal, RollRecord roll, CancellationToken cancellation)
     {
         var revisions = await VerifiedRevisionsAsync(goal, roll, cancellation);
         var before = await _revisions.ReadAsync(revisions, cancellation);
@@ -88,11 +91,11 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     /// <summary>Returns the slots' revisions before the roll, but never a revision that only an unfinished deployment has run.</summary>
     private async Task<Dictionary<string, string>> VerifiedRevisionsAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
     {
-        var before = RevisionsBefore(roll, goal, goal.All, await cluster.Site.CurrentAsync(cancellation));
-        if ((await Store.ReadAsync(cancellation)).LastChange is not { IsUnfinished: true, Revisions: { } verified }) return before;
+        var before = RevisionsBefore(roll, goal, goal.All, await cluster.Site.CurrentRevisionsAsync(cancellation));
+        if ((await Store.ReadAsync(cancellation)).LastChange is not { IsUnfinished: true, Revisions: { } verifiedRevisions }) return before;
 
-        foreach (var slot in await FindChangedAsync(verified, before, cancellation)) before[slot] = verified[slot];
-        return before.IntersectBy(verified.Keys, slot => slot.Key).ToDictionary();
+        foreach (var slot in await FindChangedAsync(verifiedRevisions, before, cancellation)) before[slot] = verifiedRevisions[slot];
+        return before.IntersectBy(verifiedRevisions.Keys, slot => slot.Key).ToDictionary();
     }
 
     private async Task<RollbackPoint?> ReadLastRollPointAsync(CancellationToken cancellation, bool throwIfUnknown = true)
@@ -100,7 +103,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         var currentGoal = cluster.PresentGoal;
         if (await cluster.Site.Store.ReadRecordAsync(currentGoal, cancellation) is not { } roll) return null;
 
-        var current = await cluster.Site.CurrentAsync(cancellation);
+        var current = await cluster.Site.CurrentRevisionsAsync(cancellation);
         try
         {
             var slotsToRollBack =

@@ -30,7 +30,7 @@ internal sealed class BastionProof(
     /// </summary>
     private const int DocumentNumbersPerStart = 10_000_000, MaxStarts = 200;
 
-    private const int LeaseSeconds = 180, AttemptSeconds = 10, ViewsPerSecond = 40;
+    private const int LeaseSeconds = 180, AttemptTimeoutSeconds = 10, ViewsPerSecond = 40;
 
     /// <summary>This interval is short enough for the new log lines to fit into the output of one RunCommand call.</summary>
     private static readonly TimeSpan CollectInterval = TimeSpan.FromSeconds(15);
@@ -120,7 +120,7 @@ internal sealed class BastionProof(
             endpoint = nodeCount,
             writers = writers.Length,
             clients = writers.Concat(readers),
-            attemptSeconds = AttemptSeconds,
+            attemptSeconds = AttemptTimeoutSeconds,
             leaseSeconds = LeaseSeconds,
             writePause = options.WritePause.TotalSeconds,
             retryPause = options.RetryPause.TotalSeconds,
@@ -154,9 +154,9 @@ internal sealed class BastionProof(
         _logOffset += collected.Log.Length;
         foreach (var text in collected.Log.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            var line = Line.Parse(text);
+            var line = ClientLogEntry.Parse(text);
             var node = _nodes[line.Node];
-            Now = _scriptStartedAt + TimeSpan.FromMilliseconds(line.At);
+            Now = _scriptStartedAt + TimeSpan.FromMilliseconds(line.ElapsedMillis);
             switch (line.Kind)
             {
                 case "health":
@@ -167,7 +167,7 @@ internal sealed class BastionProof(
                     watcher.Saw(node, _views[line.Node]);
                     break;
                 default:
-                    clients[line.Client].Replay(line.Number, line.IsSuccess ? null : line.Error(node));
+                    clients[line.Client].Replay(line.DocumentNumber, line.IsSuccess ? null : line.Error(node));
                     break;
             }
         }
@@ -183,23 +183,23 @@ internal sealed class BastionProof(
     /// <param name="Log">The lines that the script has logged since the previous poll, in ASCII.</param>
     private sealed record PollResult(bool Runs, long Now, string Log);
 
-    /// <param name="Number">The number of the document that was written.</param>
+    /// <param name="DocumentNumber">The number of the document that was written.</param>
     /// <param name="Text">Depending on the kind of line: the error, the cluster health, or a node's changed view of the cluster.</param>
-    private sealed record Line(
-        string Kind, int Client, long At, int Node, int Status, int Number, string? Failure, string? Text)
+    private sealed record ClientLogEntry(
+        string Kind, int Client, long ElapsedMillis, int Node, int Status, int DocumentNumber, string? Failure, string? Text)
     {
         public bool IsSuccess => Status is >= 200 and < 300;
 
-        public static Line Parse(string text)
+        public static ClientLogEntry Parse(string text)
         {
             var fields = JsonNode.Parse(text)!;
             return new(
                 Kind: (string)fields[0]!,
                 Client: (int)fields[1]!,
-                At: (long)fields[2]!,
+                ElapsedMillis: (long)fields[2]!,
                 Node: (int)fields[3]!,
                 Status: (int)fields[4]!,
-                Number: (int)fields[5]!,
+                DocumentNumber: (int)fields[5]!,
                 Failure: (string?)fields[6],
                 Text: (string?)fields[7]);
         }

@@ -14,7 +14,7 @@ internal static class EveryCopy
     private const string Green = "wait_for_status=green&wait_for_no_relocating_shards=true";
 
     /// <summary>Timings for the wait for green: each health request blocks for up to Slice, and Pause separates two requests.</summary>
-    private static readonly TimeSpan Slice = TimeSpan.FromSeconds(10), Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan HealthRequestTimeout = TimeSpan.FromSeconds(10), PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <param name="Content">Id → document as JSON text; an id that the copy does not have is absent.</param>
     internal sealed record CopyContent(string NodeName, string NodeId, IReadOnlyDictionary<string, string> Content);
@@ -57,21 +57,27 @@ internal static class EveryCopy
     /// <summary>
     /// Waits until the index is green. If its replica is queued behind other recoveries, the wait is extended while they make progress.
     /// </summary>
-    /// <param name="orQueued">If true, it is enough that the replica is recovering or is queued for recovery.</param>
+    /// <param name="acceptsQueuedReplica">If true, it is enough that the replica is recovering or is queued for recovery.</param>
     /// <returns>False when the index is not green within the time.</returns>
     internal static async Task<bool> GreenAsync(
-        ElasticsearchClient client, string index, TimeSpan within, IClock clock, CancellationToken cancellation, bool orQueued = false)
+        ElasticsearchClient client,
+        string index,
+        TimeSpan timeout,
+        IClock clock,
+        CancellationToken cancellation,
+        bool acceptsQueuedReplica = false)
     {
-        var wait = new Wait($"the index {index} to be green", within, Pause, clock);
+        var wait = new Wait($"the index {index} to be green", timeout, PollInterval, clock);
         ElasticsearchException? last = null;
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             try
             {
                 last = null;
-                var health = await client.WaitAsync(Green, within < Slice ? within : Slice, cancellation, index);
+                var health = await client.WaitAsync(
+                    Green, timeout < HealthRequestTimeout ? timeout : HealthRequestTimeout, cancellation, index);
                 if (health is { Status: HealthStatus.Green, TimedOut: false }) return true;
-                if (orQueued && await IsQueuedAsync(client, index, health, cancellation)) return true;
+                if (acceptsQueuedReplica && await IsQueuedAsync(client, index, health, cancellation)) return true;
 
                 var lacksItsReplica = health is { Status: HealthStatus.Yellow, UnassignedShards: > 0 };
                 if (lacksItsReplica && await client.IsReplicaThrottledAsync(index, shard: 0, cancellation))

@@ -30,6 +30,7 @@ internal static class MessageParts
         var startsAWord = position == 0 || message[position - 1] is ' ' or '\n' or '(' or '`';
         if (!startsAWord) return null;
 
-        return Invocation.Current?.SuggestedCommands.FindAtStartOf(message.AsSpan(position)) ?? NextCommand.WrittenAt(message, position);
+        return Invocation.Current?.SuggestedCommands.FindAtStartOf(message.AsSpan(position))
+            ?? NextCommand.ParseCommandAt(message, position);
     }
 }

@@ -17,18 +17,18 @@ public static partial class NextCommand
     /// <param name="arguments">The command-line arguments of this run.</param>
     public static string For(string text, string profile, IEnumerable<string> arguments)
     {
-        var run = Setting.Run(profile, [.. arguments]);
-        text = Target().Replace(text, WithCarriedOptions);
-        return Same().Replace(text, match => run.Write(Read(Advice.Rerun.Target, match)));
+        var run = Setting.InvocationOf(profile, [.. arguments]);
+        text = BuildCommandPattern().Replace(text, WithPropagatedOptions);
+        return RerunPattern().Replace(text, match => run.Format(ParseAdvice(Advice.Rerun.Target, match)));
 
-        string WithCarriedOptions(Match command)
+        string WithPropagatedOptions(Match command)
         {
-            var carried = run.PropagatedArguments(Read(command.Groups["target"].Value, command));
-            return string.Join(' ', [command.Value, .. carried.Select(ShellSyntax.Posix.Quote)]);
+            var propagated = run.PropagatedArguments(ParseAdvice(command.Groups["target"].Value, command));
+            return string.Join(' ', [command.Value, .. propagated.Select(ShellSyntax.Posix.Quote)]);
         }
     }
 
-    private static Advice Read(string target, Match command) => command.Groups["option"].Captures
+    private static Advice ParseAdvice(string target, Match command) => command.Groups["option"].Captures
         .Select(option => option.Value.Split(' ', 2))
         .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
 
@@ -36,12 +36,12 @@ public static partial class NextCommand
     /// Returns the build command that starts at a position of a text that this run did not write, such as a team's message or a stored
     /// description. Only the script's name is adapted to the user's shell, because the quoting is the author's.
     /// </summary>
-    internal static MessagePart? WrittenAt(string text, int at)
+    internal static MessagePart? ParseCommandAt(string text, int position)
     {
-        if (Command().Match(text, at) is not { Success: true, Value: var written }) return null;
+        if (FullCommandPattern().Match(text, position) is not { Success: true, Value: var commandText }) return null;
 
-        var arguments = written[Invocation.Script.Length..];
-        return new(written, new(written.Split(' ')) { Verbatim = shell => shell.Script + arguments });
+        var arguments = commandText[Invocation.Script.Length..];
+        return new(commandText, new(commandText.Split(' ')) { Verbatim = shell => shell.Script + arguments });
     }
 
     // Matches the start of a command, such as "./build.sh Curl /_cat/nodes". A lookahead captures the options that follow. "./build.sh
@@ -49,14 +49,14 @@ public static partial class NextCommand
     [GeneratedRegex(
         @"\./build\.sh(?! Docs\b)(?: (?<target>[A-Z][A-Za-z]+))+(?: '?/[^\s,;]+)?"
         + @"(?=(?: (?<option>--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;')]*))?))*)")]
-    private static partial Regex Target();
+    private static partial Regex BuildCommandPattern();
 
     [GeneratedRegex(@"\./build\.sh \(again\)(?: (?<option>--[a-z-]+ [^\s,;]+))*")]
-    private static partial Regex Same();
+    private static partial Regex RerunPattern();
 
     // Matches a complete command: targets, options with their values, the page argument of Docs and the path argument of Curl.
     [GeneratedRegex(
         @"\G\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|'[^'\n]*'|(?:/|\w+[=/])[^\s,;]+"
         + @"|--[a-z-]+(?: [^\s,;'-](?:[^\s,;')]|,(?=\S))*)?))*")]
-    private static partial Regex Command();
+    private static partial Regex FullCommandPattern();
 }

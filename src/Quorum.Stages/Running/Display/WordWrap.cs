@@ -14,7 +14,7 @@ internal static partial class WordWrap
     private const string WordPattern = """(?>(?:(?<!\w)'[^']*'|"[^"]*"|`[^`]*`|\S)+)""";
 
     /// <summary>A request to Elasticsearch, with its JSON body if it has one.</summary>
-    private const string Request = @"\(?(?:GET|PUT|POST|DELETE) [/_]\S*(?: \{.*\}\S*)?";
+    private const string RequestPattern = @"\(?(?:GET|PUT|POST|DELETE) [/_]\S*(?: \{.*\}\S*)?";
 
     /// <summary>Matches a quantity that must stay on one line: a size such as "5 GiB", or a count such as "ec2 Subnet × 6".</summary>
     private const string QuantityPattern = @"(?:\w+ )?\S+ × \S+|[\d.]+ (?:[s%]|[GM]iB|USD)(?!\w)\S*";
@@ -34,13 +34,13 @@ internal static partial class WordWrap
 
         // For the layout, each command is replaced with a single word of the same length.
         var maskedLine = string.Concat(parts.Select(part => part.IsCommand ? new string('x', part.Printed.Length) : part.Text));
-        var margin = Margin().Match(line).Value;
+        var margin = MarginPattern().Match(line).Value;
         var continuation = indent is { } columns ? new string(' ', columns) : ContinuationOf(margin);
         var pieces = UnbreakablePiece().Matches(maskedLine, margin.Length).Select(piece => line.Substring(piece.Index, piece.Length));
-        return Fill(pieces, width, margin, continuation);
+        return PackIntoRows(pieces, width, margin, continuation);
     }
 
-    private static IEnumerable<string> Fill(IEnumerable<string> pieces, int width, string margin, string continuation)
+    private static IEnumerable<string> PackIntoRows(IEnumerable<string> pieces, int width, string margin, string continuation)
     {
         var row = margin;
         foreach (var piece in pieces)
@@ -69,8 +69,8 @@ internal static partial class WordWrap
         : string.Concat(margin.Select(mark => mark is '│' or '├' ? '│' : ' '));
 
     [GeneratedRegex("^[ │├└─→]*")]
-    private static partial Regex Margin();
+    private static partial Regex MarginPattern();
 
-    [GeneratedRegex($" *(?:{Request}|{QuantityPattern}|{WordPattern})")]
+    [GeneratedRegex($" *(?:{RequestPattern}|{QuantityPattern}|{WordPattern})")]
     private static partial Regex UnbreakablePiece();
 }

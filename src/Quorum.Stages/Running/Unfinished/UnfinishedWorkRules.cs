@@ -12,7 +12,7 @@ internal static class UnfinishedWorkRules
     private static readonly string[] RecoveryCommands = ["RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"];
 
     /// <summary>The commands that restart no node.</summary>
-    private static readonly string[] NonRestarting =
+    private static readonly string[] NonRestartingCommands =
         ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "Monitoring", "RestoreDrill", "MoveIn"];
 
     private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RenewDue", "RotateSecrets"];
@@ -21,9 +21,9 @@ internal static class UnfinishedWorkRules
     /// The rule for most interrupted commands: the user may still run rolling restarts, and commands that restart no node. Drill is
     /// refused, because it would break a node on purpose in a half-changed cluster.
     /// </summary>
-    private static readonly WorkHandlingRule AllowsRolls = Allows([.. NonRestarting, .. Rolls]);
+    private static readonly WorkHandlingRule AllowsRolls = Allows([.. NonRestartingCommands, .. Rolls]);
 
-    private static readonly WorkHandlingRule AllowsDrills = Allows([.. NonRestarting, .. Rolls, "Drill"]);
+    private static readonly WorkHandlingRule AllowsDrills = Allows([.. NonRestartingCommands, .. Rolls, "Drill"]);
 
     /// <summary>
     /// The fallback rules, used if none of the unfinished command's own rules matches. They also cover unknown commands from a newer
@@ -40,7 +40,7 @@ internal static class UnfinishedWorkRules
             FinishedBy("RollService"), AllowsRolls),
 
         new(["Rollback"], "resumes rolling back to the last good revision", FixedProblems.AnySlots,
-            FinishedBy("Rollback"), DroppedBy("RollService"), Allows(NonRestarting)),
+            FinishedBy("Rollback"), DroppedBy("RollService"), Allows(NonRestartingCommands)),
 
         new(["RefreshInstances"], "replaces the remaining instances", FixedProblems.StoppedSlots, AllowsRolls),
 
@@ -64,27 +64,27 @@ internal static class UnfinishedWorkRules
         new(["RestoreDrill"], "deletes the restored copy, starts over", FixedProblems.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
 
         new(["RestoreData"], "restores what is left", FixedProblems.LostData,
-            DroppedBy("RestoreData").If("it starts a new restore of all those indices, to the same names", Overlaps.CoversTheRestore),
+            DroppedBy("RestoreData").If("it starts a new restore of all those indices, to the same names", WorkConditions.CoversTheRestore),
             AllowsRolls),
 
         new(["MoveIn"], "finishes the round", FixedProblems.Nothing,
-            FinishedBy("MoveIn").If("it is a later round of the same move", Overlaps.IsALaterRound),
-            Refuses("MoveIn").If("the final round has begun to make the copied indices writable", Overlaps.HasBegunToAllowWrites),
+            FinishedBy("MoveIn").If("it is a later round of the same move", WorkConditions.IsALaterRound),
+            Refuses("MoveIn").If("the final round has begun to make the copied indices writable", WorkConditions.HasBegunToAllowWrites),
             DroppedBy("MoveIn").If(
-                "you add `--move-give-up`, or omit the unfinished run's `--move-last` or `--move-give-up`", Overlaps.IsTheSameMove),
+                "you add `--move-give-up`, or omit the unfinished run's `--move-last` or `--move-give-up`", WorkConditions.IsTheSameMove),
             AllowsRolls),
 
-        Login("Application"),
-        Login("Reader"),
-        Login("Shipper"),
-        Login("Monitoring"),
+        LoginWorkKind("Application"),
+        LoginWorkKind("Reader"),
+        LoginWorkKind("Shipper"),
+        LoginWorkKind("Monitoring"),
 
         // If a Destroy was interrupted while deleting all data, it must be finished before the cluster is deployed again. Until then, an
         // SSM parameter still records that the cluster has formed, so nodes on new, empty volumes would never form a new cluster.
         new(["Destroy"], "resumes", FixedProblems.Everything,
             Refuses("ProvisionInfra", "Destroy")
-                .If("the unfinished run was deleting all data (otherwise both may run)", Overlaps.IsDeletingData),
-            FinishedBy("Destroy"), DroppedBy("RollService"), Allows(NonRestarting)),
+                .If("the unfinished run was deleting all data (otherwise both may run)", WorkConditions.IsDeletingData),
+            FinishedBy("Destroy"), DroppedBy("RollService"), Allows(NonRestartingCommands)),
     ];
 
     /// <param name="newCommand">The new command with its options. Each stage of a deployment is checked separately.</param>
@@ -93,7 +93,7 @@ internal static class UnfinishedWorkRules
         if (earlier.Matches(newCommand)) return WorkHandling.Resumes;
 
         WorkHandlingRule[] rules = [.. KindOf(earlier)?.Rules ?? [], .. FallbackRules];
-        return rules.FirstOrDefault(rule => rule.Applies(newCommand, earlier))?.Handling ?? WorkHandling.Waits;
+        return rules.FirstOrDefault(rule => rule.Applies(newCommand, earlier))?.Handling ?? WorkHandling.IsRefused;
     }
 
     public static FixedProblems ProblemsFixedBy(WorkRecord work) => KindOf(work)?.Fixes ?? FixedProblems.Nothing;
@@ -105,17 +105,17 @@ internal static class UnfinishedWorkRules
     /// and a password rotation moves clients from one to the other. After an interruption, Quorum cannot know which user the clients have,
     /// so it refuses the actions "rotate" and "retire".
     /// </summary>
-    private static WorkKind Login(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
-        Refuses(command).If("its action is `rotate` or `retire`, for the same login", Overlaps.RotatesTheLogin),
+    private static WorkKind LoginWorkKind(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
+        Refuses(command).If("its action is `rotate` or `retire`, for the same login", WorkConditions.RotatesTheLogin),
         DroppedBy(command).If(
-            "it removes or changes the same login (only removal abandons a `rotate` or `retire`)", Overlaps.ReplacesTheLogin),
+            "it removes or changes the same login (only removal abandons a `rotate` or `retire`)", WorkConditions.ReplacesTheLogin),
         AllowsDrills);
 
     private static WorkHandlingRule FinishedBy(string command) => new(WorkHandling.Resumes, [command]);
 
-    private static WorkHandlingRule DroppedBy(string command) => new(WorkHandling.Drops, [command]);
+    private static WorkHandlingRule DroppedBy(string command) => new(WorkHandling.Supersedes, [command]);
 
-    private static WorkHandlingRule Refuses(params string[] commands) => new(WorkHandling.Waits, commands);
+    private static WorkHandlingRule Refuses(params string[] commands) => new(WorkHandling.IsRefused, commands);
 
-    private static WorkHandlingRule Allows(string[] commands) => new(WorkHandling.Leaves, commands);
+    private static WorkHandlingRule Allows(string[] commands) => new(WorkHandling.LeavesUnfinished, commands);
 }

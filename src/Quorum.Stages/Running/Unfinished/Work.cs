@@ -10,7 +10,7 @@ internal sealed class Work
 {
     private readonly SemaphoreSlim _gate = new(1);
     private readonly WorkStore? _store;
-    private readonly ILookup<WorkHandling, WorkRecord> _byHandling;
+    private readonly ILookup<WorkHandling, WorkRecord> _earlierByHandling;
     private readonly IReadOnlyList<WorkRecord> _earlierRecords = [];
     private IReadOnlyList<WorkRecord> _storedRecords = [];
     private WorkRecord? _ownRecord;
@@ -25,15 +25,15 @@ internal sealed class Work
         _store = store;
         _earlierRecords = earlierRecords;
         _storedRecords = earlierRecords;
-        _byHandling = earlierRecords.ToLookup(chooseHandling);
+        _earlierByHandling = earlierRecords.ToLookup(chooseHandling);
 
-        Resumed = _byHandling[WorkHandling.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
+        Resumed = _earlierByHandling[WorkHandling.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
         _ownRecord = own with { Goal = Resumed?.Goal };
         if (Resumed is not null && Resumed.Commit == own.Commit)
             _ownRecord = _ownRecord with { By = Resumed.By, Since = Resumed.Since };
     }
 
-    private Work() => _byHandling = _earlierRecords.ToLookup(_ => WorkHandling.Leaves);
+    private Work() => _earlierByHandling = _earlierRecords.ToLookup(_ => WorkHandling.LeavesUnfinished);
 
     /// <summary>An instance that records nothing, for dry runs and read-only commands.</summary>
     public static Work None { get; } = new();
@@ -42,16 +42,16 @@ internal sealed class Work
     public WorkRecord? Resumed { get; }
 
     /// <summary>True if this run has changed the cluster.</summary>
-    public bool HasChanged => _highestChange == Change.Lasts;
+    public bool HasChanged => _highestChange == Change.Lasting;
 
     /// <summary>True if this run has changed the cluster, or resumes a run that may have changed it.</summary>
-    public bool MayHaveChanged => HasChanged || _byHandling[WorkHandling.Resumes].Any();
+    public bool MayHaveChanged => HasChanged || _earlierByHandling[WorkHandling.Resumes].Any();
 
     /// <summary>Shows a message to the user.</summary>
     public Action<string> Say { get; set; } = _ => { };
 
     /// <summary>Filters the commands that previous runs left unfinished by what this run does about them, such as resuming them.</summary>
-    public IReadOnlyList<WorkRecord> HandledAs(WorkHandling handling) => [.. _byHandling[handling]];
+    public IReadOnlyList<WorkRecord> HandledAs(WorkHandling handling) => [.. _earlierByHandling[handling]];
 
     /// <summary>
     /// Saves the state that the command needs in order to resume. After an interruption, the next run reads that state from
@@ -72,13 +72,13 @@ internal sealed class Work
 
         await SaveAsync(RecordsWhileRunning(change));
         _highestChange = change;
-        if (change == Change.Lasts) ReportAbandonedWork();
+        if (change == Change.Lasting) ReportAbandonedWork();
     });
 
     /// <summary>
     /// Removes this command from the list of unfinished commands, together with the earlier commands that it finished or abandoned.
     /// </summary>
-    public Task FinishAsync() => RunExclusiveAsync(() => SaveAsync(HandledAs(WorkHandling.Leaves)));
+    public Task FinishAsync() => RunExclusiveAsync(() => SaveAsync(HandledAs(WorkHandling.LeavesUnfinished)));
 
     /// <summary>Removes this command from the list of unfinished commands, after a failure that left nothing to finish.</summary>
     public Task GiveUpAsync() => RunExclusiveAsync(() => SaveAsync(OtherRecords(_highestChange)));
@@ -100,15 +100,15 @@ internal sealed class Work
     /// </summary>
     private List<WorkRecord> OtherRecords(Change change)
     {
-        var superseded = change == Change.Lasts
-            ? _byHandling[WorkHandling.Resumes].Concat(_byHandling[WorkHandling.Drops])
-            : _byHandling[WorkHandling.Resumes];
+        var superseded = change == Change.Lasting
+            ? _earlierByHandling[WorkHandling.Resumes].Concat(_earlierByHandling[WorkHandling.Supersedes])
+            : _earlierByHandling[WorkHandling.Resumes];
         return [.. _earlierRecords.Except(superseded)];
     }
 
     private void ReportAbandonedWork()
     {
-        foreach (var dropped in _byHandling[WorkHandling.Drops])
+        foreach (var dropped in _earlierByHandling[WorkHandling.Supersedes])
             Say($"This run abandons the unfinished {dropped}, {dropped.Origin}.");
     }
 

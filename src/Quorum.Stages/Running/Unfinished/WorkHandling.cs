@@ -7,14 +7,14 @@ namespace Quorum.Running.Unfinished;
 internal enum WorkHandling
 {
     /// <summary>The new command runs normally. The interrupted command stays listed in SSM, so that the user can finish it later.</summary>
-    Leaves,
+    LeavesUnfinished,
 
     /// <summary>The new command supersedes the interrupted command. For example, Rollback supersedes an interrupted Deploy.</summary>
-    Drops,
+    Supersedes,
 
     /// <summary>The command finishes the earlier work.</summary>
     Resumes,
 
     /// <summary>The command is refused until the earlier work is finished.</summary>
-    Waits,
+    IsRefused,
 }

@@ -29,8 +29,8 @@ internal static class WorkText
         {
             var longest = kept.MaxBy(work => BytesOf([work]))!;
             var shortened = longest with { Options = null, Settings = [] };
-            var savesMuch = BytesOf([longest]) - BytesOf([shortened]) > RecordStore.MaxBytes / 8;
-            if (savesMuch) kept[kept.IndexOf(longest)] = shortened;
+            var isWorthShortening = BytesOf([longest]) - BytesOf([shortened]) > RecordStore.MaxBytes / 8;
+            if (isWorthShortening) kept[kept.IndexOf(longest)] = shortened;
             else kept.RemoveAt(kept.Count - 1);
         }
 

@@ -17,7 +17,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> cu
         .OrderBy(alias => alias.Key, StringComparer.Ordinal)
         .ToDictionary();
 
-    public bool HasAny => _aliasesInUse.Count > 0;
+    public bool HasAliasesInUse => _aliasesInUse.Count > 0;
 
     /// <summary>The aliases that applications currently use, without the internal aliases of Elasticsearch and Kibana.</summary>
     public string[] ApplicationAliases => [.. _aliasesInUse.Keys.Where(RestoreSelection.IsUserData)];
@@ -54,7 +54,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> cu
     /// </summary>
     public string[] AliasesMovedFrom(string name)
     {
-        var stem = Stem(name);
+        var stem = UnversionedName(name);
         return [.. _aliasesInUse.Where(alias => HasMoved(alias.Key, alias.Value)).Select(alias => alias.Key)];
 
         // A numbered alias probably belongs to just one index. For example, if alias t2 points to index tenant-2, do not conclude that the
@@ -62,8 +62,8 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> cu
         bool HasMoved(string alias, string[] targets)
         {
             var isPartOfName = name.Contains(alias.TrimStart('.'), StringComparison.Ordinal);
-            var isShared = isPartOfName || !alias.Any(char.IsAsciiDigit);
-            return alias == stem || (isShared && targets.Any(target => Stem(target) == stem));
+            var mayCoverAllVersions = isPartOfName || !alias.Any(char.IsAsciiDigit);
+            return alias == stem || (mayCoverAllVersions && targets.Any(target => UnversionedName(target) == stem));
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> cu
     public string Describe(IEnumerable<string> aliases) =>
         string.Join("; ", aliases.Select(alias => $"alias {alias} now points to {RestoreSelection.Listed(_aliasesInUse[alias])}"));
 
-    private static string Stem(string name) => VersionSuffix().Replace(name, "");
+    private static string UnversionedName(string name) => VersionSuffix().Replace(name, "");
 
     [GeneratedRegex(@"([-_.]v?\d+|[-_.](blue|green|old|new|reindexed)|v?\d+)+\z", RegexOptions.NonBacktracking)]
     private static partial Regex VersionSuffix();

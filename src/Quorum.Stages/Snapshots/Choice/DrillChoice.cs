@@ -5,8 +5,8 @@ namespace Quorum.Snapshots.Choice;
 
 /// <summary>An index that a drill can restore and compare.</summary>
 /// <param name="Stream">The data stream that the index backs, or null.</param>
-/// <param name="IsAppendedTo">True if the index is the write index of its data stream.</param>
-internal sealed record DrillSubject(string Index, string? Stream, bool IsAppendedTo, long Count);
+/// <param name="IsWriteIndex">True if the index is the write index of its data stream.</param>
+internal sealed record DrillSubject(string Index, string? Stream, bool IsWriteIndex, long Count);
 
 /// <summary>Decides what a restore drill restores: one index, and one backing index of a data stream.</summary>
 internal sealed class DrillChoice(
@@ -23,7 +23,7 @@ internal sealed class DrillChoice(
         .DistinctBy(each => each.Index)
         .ToDictionary();
 
-    private Dictionary<string, long> RoughCounts { get; init; } = [];
+    private Dictionary<string, long> ApproximateCounts { get; init; } = [];
 
     public static async Task<DrillChoice> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
@@ -31,13 +31,13 @@ internal sealed class DrillChoice(
         var streams = client.DataStreamsAsync(cancellation);
         var counts = client.RoughCountsAsync(cancellation);
         await Task.WhenAll(indices, streams, counts);
-        return new(client, await indices, await streams) { RoughCounts = await counts };
+        return new(client, await indices, await streams) { ApproximateCounts = await counts };
     }
 
     /// <summary>Returns true if the cluster may contain user data. A closed index cannot be counted, so it counts as data.</summary>
     public async Task<bool> HasDataAsync(CancellationToken cancellation)
     {
-        foreach (var index in indices.Where(IsUserData).OrderByDescending(index => RoughCounts.GetValueOrDefault(index.Name)))
+        foreach (var index in indices.Where(IsUserData).OrderByDescending(index => ApproximateCounts.GetValueOrDefault(index.Name)))
         {
             if (!IsComparable(index) || await ReadAsync(index.Name, cancellation) is { Count: > 0 }) return true;
         }
@@ -64,8 +64,9 @@ internal sealed class DrillChoice(
         var selected = indices.Where(index => requestedName is null ? IsUserData(index) : backingIndices.Contains(index.Name)).ToList();
         var inSnapshot = selected.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
         var best = new List<DrillSubject>();
-        var roughly = BestFirst(inSnapshot.Select(index => CandidateOf(index, RoughCounts.GetValueOrDefault(index))));
-        foreach (var kind in roughly.GroupBy(each => each.Stream is null)) best.AddRange(await FirstNonEmptyBatchAsync(kind, cancellation));
+        var byApproximateCount = BestFirst(inSnapshot.Select(index => CandidateOf(index, ApproximateCounts.GetValueOrDefault(index))));
+        foreach (var kind in byApproximateCount.GroupBy(each => each.Stream is null))
+            best.AddRange(await FirstNonEmptyBatchAsync(kind, cancellation));
 
         if (best.Count > 0) return best;
 
@@ -91,7 +92,7 @@ internal sealed class DrillChoice(
             .OrderBy(each => each.Stream is not null)
             .ThenBy(each => each.Count == 0)
             .ThenBy(each => each.Count > IndexDigest.MostDocuments)
-            .ThenBy(each => each.IsAppendedTo)
+            .ThenBy(each => each.IsWriteIndex)
             .ThenBy(each => Math.Abs(IndexDigest.MostDocuments - each.Count))
             .ThenBy(each => each.Index, StringComparer.Ordinal),
     ];
@@ -112,9 +113,10 @@ internal sealed class DrillChoice(
     private string? StreamOf(string index) => _streamOf.GetValueOrDefault(index);
 
     /// <returns>The first few candidates that contain documents.</returns>
-    private async Task<List<DrillSubject>> FirstNonEmptyBatchAsync(IEnumerable<DrillSubject> roughly, CancellationToken cancellation)
+    private async Task<List<DrillSubject>> FirstNonEmptyBatchAsync(
+        IEnumerable<DrillSubject> byApproximateCount, CancellationToken cancellation)
     {
-        foreach (var batch in roughly.Chunk(BatchSize))
+        foreach (var batch in byApproximateCount.Chunk(BatchSize))
         {
             var counted = await Task.WhenAll(batch.Select(each => ReadAsync(each.Index, cancellation)));
             if (BestFirst(counted.Where(each => each.Count > 0)) is [_, ..] found) return found;
@@ -139,6 +141,6 @@ internal sealed class DrillChoice(
     private DrillSubject CandidateOf(string index, long count)
     {
         var stream = StreamOf(index);
-        return new(index, stream, IsAppendedTo: stream is not null && streams[stream][^1] == index, count);
+        return new(index, stream, IsWriteIndex: stream is not null && streams[stream][^1] == index, count);
     }
 }

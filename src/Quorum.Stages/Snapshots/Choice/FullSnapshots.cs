@@ -43,12 +43,16 @@ internal static partial class FullSnapshots
         ElasticsearchClient client, string repository, CancellationToken cancellation)
     {
         var recent = new List<SnapshotInfo>();
-        var opened = new HashSet<string>();
-        await foreach (var head in await NewestSummariesAsync(client, repository, cancellation))
+        var loadedPolicies = new HashSet<string>();
+        await foreach (var snapshotSummary in await NewestSummariesAsync(client, repository, cancellation))
         {
-            var needsIndices = MayBeFull(head) && !IsOwn(head) && opened.Count < MaxLoaded && opened.Add(head.Policy ?? head.Snapshot);
-            recent.AddRange(needsIndices ? await client.SnapshotsAsync(repository, head.Snapshot, cancellation) : [head]);
-            if (IsOwn(head)) break;
+            var needsIndices = MayBeFull(snapshotSummary)
+                && !IsOwn(snapshotSummary)
+                && loadedPolicies.Count < MaxLoaded
+                && loadedPolicies.Add(snapshotSummary.Policy ?? snapshotSummary.Snapshot);
+            recent.AddRange(
+                needsIndices ? await client.SnapshotsAsync(repository, snapshotSummary.Snapshot, cancellation) : [snapshotSummary]);
+            if (IsOwn(snapshotSummary)) break;
         }
 
         return recent;
@@ -58,9 +62,9 @@ internal static partial class FullSnapshots
     public static async Task<IAsyncEnumerable<SnapshotInfo>> NewestSummariesAsync(
         ElasticsearchClient client, string repository, CancellationToken cancellation)
     {
-        foreach (var span in Lookbacks)
+        foreach (var lookback in Lookbacks)
         {
-            var summaries = await client.SnapshotHeadsSinceAsync(repository, client.Clock.Now - span, cancellation);
+            var summaries = await client.SnapshotSummariesSinceAsync(repository, client.Clock.Now - lookback, cancellation);
             if (summaries.Exists(IsOwn)) return summaries.ToAsyncEnumerable();
         }
 

@@ -73,7 +73,7 @@ internal static partial class HiddenIndices
         {
             try
             {
-                if (target.Lost.ContainsKey(index)) return false;
+                if (target.LostShardsByIndex.ContainsKey(index)) return false;
 
                 await client.RefreshAsync(index, cancellation);
                 if (await client.CountAsync(index, cancellation) > 0) return false;

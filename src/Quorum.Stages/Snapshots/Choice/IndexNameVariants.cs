@@ -26,16 +26,16 @@ internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Fun
     /// <summary>
     /// Like <see cref="OriginalName(string)"/>, but it does not mistake a team's own index shrink-wrap-orders for a form of orders.
     /// </summary>
-    public static string OriginalName(IndexSettings index) => MayBeOfIlm(index) ? OriginalName(index.Name) : index.Name;
+    public static string OriginalName(IndexSettings index) => MayBeManagedByIlm(index) ? OriginalName(index.Name) : index.Name;
 
-    public static bool MayBeOfIlm(IndexSettings index) =>
+    public static bool MayBeManagedByIlm(IndexSettings index) =>
         IsNumbered(index.Name) || index.All.Keys.Any(setting => setting.Split('.') is [_, "lifecycle" or "resize" or "downsample", ..]);
 
     /// <summary>
     /// Returns the form that applications used, or null if there is none. That is the earliest form, because ILM deletes it in the same
     /// step in which it moves the aliases to the next.
     /// </summary>
-    public string? VariantInUse(string originalName) => _byOriginalName[originalName].MinBy(Stage);
+    public string? VariantInUse(string originalName) => _byOriginalName[originalName].MinBy(LifecycleOrder);
 
     /// <summary>Returns the name by which applications know the index.</summary>
     public string ClientFacingName(string index) => VariantInUse(OriginalName(index)) == index ? OriginalName(index) : index;
@@ -52,7 +52,7 @@ internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Fun
     /// <summary>Returns true for the name of a rolled-over or dated index. Other names may begin like ILM's only by chance.</summary>
     public static bool IsNumbered(string index) => char.IsAsciiDigit(index[^1]);
 
-    private static (TimeSpan Interval, int Length) Stage(string index)
+    private static (TimeSpan Interval, int Length) LifecycleOrder(string index)
     {
         var intervals = IlmPrefixes().Match(index).Groups["downsample"].Captures;
         var coarsest = intervals.Max(interval => LifecycleRule.ParseDuration(interval.Value));

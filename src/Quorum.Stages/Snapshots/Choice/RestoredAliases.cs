@@ -38,7 +38,7 @@ internal sealed class RestoredAliases(
     /// </summary>
     public async Task FixAliasesAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
-        if (!_rule.HasAny || names.Count == 0 || plan.Request.Prefix != "") return;
+        if (!_rule.HasAliasesInUse || names.Count == 0 || plan.Request.Prefix != "") return;
 
         var currentAliases = await client.AliasesAsync(cancellation);
         foreach (var name in names)

@@ -94,8 +94,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     {
         if (snapshot.DataStreams.Contains(name) || snapshot.Indices.Contains(name)) return name;
 
-        var similar = snapshot with { Indices = [.. snapshot.Indices.Where(index => index.EndsWith(name, StringComparison.Ordinal))] };
-        return IndexNameVariants.From(similar).VariantInUse(name) ?? name;
+        var variantsOnly = snapshot with { Indices = [.. snapshot.Indices.Where(index => index.EndsWith(name, StringComparison.Ordinal))] };
+        return IndexNameVariants.From(variantsOnly).VariantInUse(name) ?? name;
     }
 
     private static bool HasCompleteCopy(SnapshotContent snapshot, string name)
@@ -126,15 +126,15 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         {
             // An older snapshot may have an earlier form of the same index.
             var alreadyFound = names.Where(IndexNameVariants.IsNumbered).Select(IndexNameVariants.OriginalName).ToHashSet();
-            names.AddRange(Matching(snapshot).Where(name => !alreadyFound.Contains(IndexNameVariants.OriginalName(name))));
+            names.AddRange(MatchingNames(snapshot).Where(name => !alreadyFound.Contains(IndexNameVariants.OriginalName(name))));
         }
 
         if (names.Count > 0) return names;
 
-        return candidates.Select(Matching).FirstOrDefault(matching => matching.Count > 0) ?? [pattern];
+        return candidates.Select(MatchingNames).FirstOrDefault(matching => matching.Count > 0) ?? [pattern];
 
         // If no shard of an index was saved, the snapshot lists the index only under its failures.
-        List<string> Matching(SnapshotContent snapshot)
+        List<string> MatchingNames(SnapshotContent snapshot)
         {
             var failed = snapshot.Failures.Select(failure => failure.Index).ToList();
             var failedStreams = failed.Select(RestoreSelection.StreamOf).OfType<string>();

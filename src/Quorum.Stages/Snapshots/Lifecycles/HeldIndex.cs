@@ -96,8 +96,8 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         if (Mark.IsIndexingComplete || (KeepsPolicy && HasRolledOver)) settings[IlmSettings.IndexingComplete] = "true";
 
         // A policy that begins again forgets the age. A write index gets no date, because its age must count from its rollover.
-        var needsDate = HasRolledOver || (!AwaitsRollover && AgeOriginMillis != CreatedMillis);
-        if (KeepsPolicy) settings[IlmSettings.OriginSetting] = needsDate ? $"{AgeOriginMillis}" : Mark.Origin;
+        var needsOriginationDate = HasRolledOver || (!AwaitsRollover && AgeOriginMillis != CreatedMillis);
+        if (KeepsPolicy) settings[IlmSettings.OriginSetting] = needsOriginationDate ? $"{AgeOriginMillis}" : Mark.Origin;
         return settings;
     }
 

@@ -55,7 +55,7 @@ internal static partial class LifecycleRule
     /// <returns>Null unless the text is a duration such as <c>30d</c>.</returns>
     internal static TimeSpan? ParseDuration(JsonNode? text)
     {
-        var time = Time().Match($"{text}");
+        var time = DurationPattern().Match($"{text}");
         if (!time.Success) return null;
 
         var unit = time.Groups["unit"].Value switch
@@ -73,5 +73,5 @@ internal static partial class LifecycleRule
     }
 
     [GeneratedRegex(@"^(?<count>[0-9]+)(?<unit>d|h|m|s|ms|micros|nanos)\z")]
-    private static partial Regex Time();
+    private static partial Regex DurationPattern();
 }

@@ -17,13 +17,14 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
     public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
     {
         const string until = "until RestoreData or MoveIn has finished";
-        var readingStop = new LifecycleHold(client, cancellation).HasStoppedIlmAsync();
+        var isIlmStoppedTask = new LifecycleHold(client, cancellation).HasStoppedIlmAsync();
         var dueForDeletionTask = FindDueForDeletionAsync(indices.Where(index => !LifecycleMark.IsMarked(index)));
-        await Task.WhenAll(readingStop, dueForDeletionTask);
+        await Task.WhenAll(isIlmStoppedTask, dueForDeletionTask);
 
         var warnings = new List<Problem>();
         var paused = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
-        if (await readingStop) warnings.Add(Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}"));
+        if (await isIlmStoppedTask)
+            warnings.Add(Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}"));
         else if (paused is not []) warnings.Add(Problem.Warning($"ILM does not manage {RestoreSelection.Listed(paused)} {until}"));
 
         if (await dueForDeletionTask is [_, ..] dueForDeletion)

@@ -49,13 +49,13 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         var retentions = new Dictionary<string, TimeSpan>();
         foreach (var (stream, streamRetention) in await client.StreamRetentionsAsync(cancellation))
         {
-            TimeSpan?[] limits = [LifecycleRule.ParseDuration(streamRetention) ?? Limit("default"), Limit("max")];
+            TimeSpan?[] limits = [LifecycleRule.ParseDuration(streamRetention) ?? ClusterRetention("default"), ClusterRetention("max")];
             if (limits.Min() is { } shortest) retentions[stream] = shortest;
         }
 
         return retentions;
 
-        TimeSpan? Limit(string name) => LifecycleRule.ParseDuration(settings.Explicit($"{ClusterRetentionPrefix}.{name}"));
+        TimeSpan? ClusterRetention(string name) => LifecycleRule.ParseDuration(settings.Explicit($"{ClusterRetentionPrefix}.{name}"));
     }
 
     /// <summary>

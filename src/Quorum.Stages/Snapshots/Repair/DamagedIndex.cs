@@ -4,7 +4,7 @@ namespace Quorum.Snapshots.Repair;
 
 /// <summary>An index that has lost shards, and the snapshot that has them.</summary>
 /// <param name="MissingShards">The numbers of the shards that have no primary.</param>
-internal sealed record DamagedIndex(string Name, int Shards, int[] MissingShards, SnapshotContent Snapshot)
+internal sealed record DamagedIndex(string Name, int ShardCount, int[] MissingShards, SnapshotContent Snapshot)
 {
     /// <summary>
     /// The shards that an interrupted repair by an older Quorum release left incomplete. Those releases recreated a lost shard empty, and
@@ -21,20 +21,20 @@ internal sealed record DamagedIndex(string Name, int Shards, int[] MissingShards
     public string? Stream { get; init; }
 
     /// <summary>The estimated duration of the repair, or null until the repair is planned.</summary>
-    public RepairTime? Time { get; init; }
+    public RepairTime? EstimatedTime { get; init; }
 
     /// <summary>The shards whose data is lost. The repair refills them from the snapshot.</summary>
-    public int[] Lost => [.. MissingShards.Union(EmptiedShards).Order()];
+    public int[] LostShardNumbers => [.. MissingShards.Union(EmptiedShards).Order()];
 
-    public int[] SurvivingShards => [.. Enumerable.Range(0, Shards).Except(Lost)];
+    public int[] SurvivingShards => [.. Enumerable.Range(0, ShardCount).Except(LostShardNumbers)];
 
     /// <summary>The shards that can be read now.</summary>
-    public int[] ReadableShards => [.. Enumerable.Range(0, Shards).Except(MissingShards)];
+    public int[] ReadableShards => [.. Enumerable.Range(0, ShardCount).Except(MissingShards)];
 
-    public bool IsAllLost => MissingShards.Length == Shards;
+    public bool IsAllLost => MissingShards.Length == ShardCount;
 
     /// <summary>Returns a name with shards, such as <c>books[0,2]</c>.</summary>
     public static string Label(string index, IEnumerable<int> shards) => $"{index}[{string.Join(',', shards)}]";
 
-    public override string ToString() => Label(Name, Lost);
+    public override string ToString() => Label(Name, LostShardNumbers);
 }

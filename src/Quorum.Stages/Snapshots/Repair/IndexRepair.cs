@@ -18,7 +18,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
 
     private ElasticsearchClient Client => context.Client;
 
-    private UnfinishedRepair Open => store.Record.Of(name)!;
+    private UnfinishedRepair CurrentRepair => store.Record.Of(name)!;
 
     /// <summary>
     /// Builds and verifies the temporary copy that will replace the damaged index. This step does not change the index's data, so it can
@@ -28,7 +28,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var current = await Client.DefinitionOfAsync(name, cancellation);
-        var repair = new UnfinishedRepair(name, index.Snapshot.Snapshot, index.Lost)
+        var repair = new UnfinishedRepair(name, index.Snapshot.Snapshot, index.LostShardNumbers)
         {
             Emptied = index.EmptiedShards,
             Before = OriginalStateOf(current),
@@ -46,8 +46,9 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
         await RequireShardsUnchangedAsync(index, cancellation);
 
         // Read the mappings again, because clients may have added fields before writes were blocked.
-        var held = await Client.DefinitionOfAsync(name, cancellation);
-        var replacement = await new VerifiedCopy(context, index, held, SettingsOf(held)).BuildReplacementAsync(cancellation);
+        var blockedIndex = await Client.DefinitionOfAsync(name, cancellation);
+        var replacement = await new VerifiedCopy(context, index, blockedIndex, SettingsOf(blockedIndex))
+            .BuildReplacementAsync(cancellation);
 
         await RequireShardsUnchangedAsync(index, cancellation);
         await store.SaveAsync(repair with { Replacement = replacement }, cancellation);
@@ -59,7 +60,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     /// </summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
-        var replacement = Open.Replacement!;
+        var replacement = CurrentRepair.Replacement!;
         var current = await Client.DefinitionOfAsync(name, cancellation);
         var names = await Client.NamesInUseAsync(cancellation);
         var hasCopy = names.Contains(replacement.Copy);
@@ -74,12 +75,13 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
         await Client.CloseIndexAsync(name, cancellation);
         await Client.RestoreIndexAsync(RepairContext.Repository, replacement.Snapshot, restoreRequest, cancellation);
 
-        var dead = UnsatisfiableFilters();
-        if (dead.Length > 0) warn($"restored {name} without the allocation filters that no node matches: {RestoreSelection.Listed(dead)}");
+        var droppedFilters = UnsatisfiableFilters();
+        if (droppedFilters.Length > 0)
+            warn($"restored {name} without the allocation filters that no node matches: {RestoreSelection.Listed(droppedFilters)}");
     }
 
     public async Task<bool> HasReplacedAsync(CancellationToken cancellation) =>
-        Open.Replacement is not null && Open.HasReplaced(await Client.DefinitionOfAsync(name, cancellation));
+        CurrentRepair.Replacement is not null && CurrentRepair.HasReplaced(await Client.DefinitionOfAsync(name, cancellation));
 
     /// <summary>
     /// Resumes a repair that was interrupted after <see cref="ReplaceAsync"/> began to restore the index. If that restore has failed,
@@ -88,13 +90,13 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     public async Task ResumeAsync(CancellationToken cancellation)
     {
         var current = await Client.DefinitionOfAsync(name, cancellation);
-        if (Open.IsProved) return;
+        if (CurrentRepair.IsProved) return;
 
         // Somebody has lifted the write block, so new writes may have made the index differ from the repair's temporary copy.
         if (!current.RefusesWrites)
         {
             warn($"the repaired index {name} was not verified: its write block was lifted early, so clients may have changed it");
-            await store.SaveAsync(Open with { IsProved = true }, cancellation);
+            await store.SaveAsync(CurrentRepair with { IsProved = true }, cancellation);
             return;
         }
 
@@ -108,7 +110,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     /// <returns>A summary of what the index now contains.</returns>
     public async Task<string> FinishAsync(CancellationToken cancellation)
     {
-        var repair = Open;
+        var repair = CurrentRepair;
         var result = $"{repair} is repaired";
         if (!repair.IsProved)
         {
@@ -128,7 +130,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     /// interrupted repair by an older Quorum release leaves a shard in that state.</param>
     public async Task CleanUpAsync(bool keepsPartialRepair, CancellationToken cancellation)
     {
-        var repair = Open;
+        var repair = CurrentRepair;
         if (repair.Before is { } before) await RevertStateAsync(before, cancellation);
 
         if (keepsPartialRepair && repair.Emptied.Length > 0)
@@ -161,8 +163,8 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
         if (progress.Action == "shrink") settings.Remove(IlmSettings.ShrinkNodeFilter);
 
         // If the index has a mark, an earlier attempt has already replaced the progress.
-        var mark = current[LifecycleMark.Setting] is { } earlier
-            ? LifecycleMark.Parse(earlier)
+        var mark = current[LifecycleMark.Setting] is { } existingMark
+            ? LifecycleMark.Parse(existingMark)
             : new() { Date = progress.FinalDate ?? progress.RolledOverAt, KeepsSkip = current[IlmSettings.SkipSetting] == "true" };
         var pauseSettings = hasPolicy
             ? await new LifecycleHold(Client, cancellation).BeginAsync(context.Observed, mark)
@@ -209,8 +211,8 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
         var whyRecoverable = lost.WhyStillRecoverable();
         if (whyRecoverable is not null) throw new StageException($"{whyRecoverable.What}.", whyRecoverable.Remedy);
 
-        var hasNewCopy = lost.Outdated.Exists(copy => !index.StaleCopyNodes.Contains(copy.StaleCopyNodes));
-        if (hasNewCopy || !lost.Numbers.SequenceEqual(index.MissingShards))
+        var hasNewCopy = lost.WithStaleCopies.Exists(copy => !index.StaleCopyNodes.Contains(copy.StaleCopyNode));
+        if (hasNewCopy || !lost.ShardNumbers.SequenceEqual(index.MissingShards))
             throw new StageException(
                 $"The available shard copies of {name} have changed since the repair was planned.",
                 $"check the cluster's current state with {Advice.Status}");

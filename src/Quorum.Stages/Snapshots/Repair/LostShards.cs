@@ -8,13 +8,13 @@ namespace Quorum.Snapshots.Repair;
 /// before it overwrites the index, because a node with newer data may have rejoined in the meantime.
 /// </summary>
 /// <param name="AbsentSlots">The slots that are not in the cluster.</param>
-internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searches, IReadOnlyList<string> AbsentSlots)
+internal sealed record LostShards(string Index, IReadOnlyList<PrimaryDiagnosis> Searches, IReadOnlyList<string> AbsentSlots)
 {
     private static readonly TimeSpan SearchTimeout = TimeSpan.FromMinutes(1);
 
-    public int[] Numbers => [.. Searches.Select(search => search.Shard)];
+    public int[] ShardNumbers => [.. Searches.Select(search => search.Shard)];
 
-    public List<ShardSearch> Outdated => [.. Searches.Where(search => search.StaleCopyNodes is not null)];
+    public List<PrimaryDiagnosis> WithStaleCopies => [.. Searches.Where(search => search.StaleCopyNode is not null)];
 
     /// <summary>
     /// Reads the lost shards. Waits while Elasticsearch is still searching for shard copies, as it does after a node joins or an index
@@ -22,8 +22,8 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     /// </summary>
     public static async Task<LostShards> ReadAsync(RepairContext context, string index, CancellationToken cancellation)
     {
-        var searches = new List<ShardSearch>();
-        var wait = context.WaitFor($"Elasticsearch to find shard copies of {index}", SearchTimeout);
+        var searches = new List<PrimaryDiagnosis>();
+        var wait = context.CreateWait($"Elasticsearch to find shard copies of {index}", SearchTimeout);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             searches.Clear();
@@ -56,5 +56,5 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
             $"check the shard's state with {Advice.Status}\nsee {Advice.Docs("red")}");
     }
 
-    public override string ToString() => DamagedIndex.Label(Index, Numbers);
+    public override string ToString() => DamagedIndex.Label(Index, ShardNumbers);
 }

@@ -16,7 +16,7 @@ internal sealed class RedIndexRefresh(RepairContext context, string index)
         var response = context.Client.RefreshRedIndexAsync(index, requestCancellation.Token);
         try
         {
-            await foreach (var _ in context.WaitFor($"the refresh of {index}", Wait.NoTimeout).PollsAsync(cancellation))
+            await foreach (var _ in context.CreateWait($"the refresh of {index}", Wait.NoTimeout).PollsAsync(cancellation))
             {
                 if (response.IsCompleted) break;
 

@@ -31,10 +31,11 @@ internal sealed class RepairAlternatives(RepairContext context)
     /// <param name="snapshot">The snapshot to suggest, or null if no snapshot has the index.</param>
     public SkippedIndex ForStaleCopy(LostShards lost, SnapshotContent? snapshot)
     {
-        var copies = lost.Outdated;
+        var copies = lost.WithStaleCopies;
         var shards = DamagedIndex.Label(lost.Index, copies.Select(copy => copy.Shard));
-        var nodes = Words.List(copies.Select(copy => copy.StaleCopyNodes!).Distinct());
-        var promoteCommand = Reroute(copies.Select(copy => Allocation("stale", lost.Index, copy.Shard, copy.StaleCopyNodes!)));
+        var nodes = Words.List(copies.Select(copy => copy.StaleCopyNode!).Distinct());
+        var promoteCommand = RerouteCommand(
+            copies.Select(copy => AllocatePrimaryJson("stale", lost.Index, copy.Shard, copy.StaleCopyNode!)));
 
         var problem = $"{shards} has only an outdated copy, on {nodes}";
         Remedy nextSteps = $"promote the outdated copy to primary, which loses the writes that it missed: {promoteCommand}";
@@ -57,7 +58,7 @@ internal sealed class RepairAlternatives(RepairContext context)
             return new(lost.Index, new(reason, $"search all snapshots: {restoreCommand}"));
         }
 
-        var allocateEmpty = AllocateEmptyCommand(lost.Index, lost.Numbers);
+        var allocateEmpty = AllocateEmptyCommand(lost.Index, lost.ShardNumbers);
         Remedy nextStep = $"as a last resort, recreate {lost} with no documents, "
             + $"which makes the loss permanent but keeps the other shards: {allocateEmpty}";
         var problem = $"in repository {RepairContext.Repository}, no snapshot has all shards of the current index {lost.Index}. "
@@ -99,7 +100,7 @@ internal sealed class RepairAlternatives(RepairContext context)
 
     public SkippedIndex ForBlockedIndex(string index, string setting)
     {
-        var unblock = Write("PUT", $"/{index}/_settings", new() { [setting] = null });
+        var unblock = WriteCommand("PUT", $"/{index}/_settings", new() { [setting] = null });
         Remedy nextStep = $"lift the block until the index is repaired: {unblock}, then {Advice.Rerun}";
         return new(index, new($"{index} has the setting {setting}, so it cannot be repaired", nextStep));
     }
@@ -110,8 +111,8 @@ internal sealed class RepairAlternatives(RepairContext context)
     /// </summary>
     public Remedy ForFailedRollover(string index, string stream)
     {
-        var block = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
-        var unblock = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
+        var block = WriteCommand("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
+        var unblock = WriteCommand("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
         Remedy manualSteps = $"fix the cause, or stop the shippers of {stream} and block writes to the index: {block}, then {Advice.Rerun}";
         return $"{manualSteps}\nlift the block before you restart the shippers: {unblock}";
     }
@@ -145,10 +146,10 @@ internal sealed class RepairAlternatives(RepairContext context)
     {
         var dataNodes = context.Observed.Nodes.Where(node => node.HoldsData && !Roles.Reported(node.Roles).IsFrozenOnly());
         var emptiestNode = dataNodes.MaxBy(node => context.Observed.Room.GetValueOrDefault(node.Name))?.Name ?? "NODE";
-        return Reroute(shards.Select(shard => Allocation("empty", index, shard, emptiestNode)));
+        return RerouteCommand(shards.Select(shard => AllocatePrimaryJson("empty", index, shard, emptiestNode)));
     }
 
-    private static JsonObject Allocation(string kind, string index, int shard, string node) => new()
+    private static JsonObject AllocatePrimaryJson(string kind, string index, int shard, string node) => new()
     {
         [$"allocate_{kind}_primary"] = new JsonObject
         {
@@ -159,10 +160,10 @@ internal sealed class RepairAlternatives(RepairContext context)
         },
     };
 
-    private Advice Reroute(IEnumerable<JsonNode> commands) =>
-        Write("POST", ReroutePath, new() { ["commands"] = new JsonArray([.. commands]) });
+    private Advice RerouteCommand(IEnumerable<JsonNode> commands) =>
+        WriteCommand("POST", ReroutePath, new() { ["commands"] = new JsonArray([.. commands]) });
 
-    private Advice Write(string method, string path, JsonObject body) => Advice.To("Curl", path)
+    private Advice WriteCommand(string method, string path, JsonObject body) => Advice.To("Curl", path)
         .With("--curl-method", method)
         .With("--curl-body", body.ToJsonString())
         .With("--curl-as", "elastic")

@@ -26,7 +26,7 @@ internal sealed record RepairContext(
     public bool UsesTunnel { get; init; }
 
     /// <summary>True if the nodes store vectors outside <c>_source</c>, so that a search must request them explicitly.</summary>
-    public bool HidesVectors => Observed.Oldest >= FirstVersionExcludingVectors;
+    public bool ExcludesSourceVectors => Observed.Oldest >= FirstVersionExcludingVectors;
 
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task AwaitPrimariesAsync(string index, CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed record RepairContext(
         }
     }
 
-    public Wait WaitFor(string what, TimeSpan limit) =>
+    public Wait CreateWait(string what, TimeSpan limit) =>
         new(what, limit, Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), Clock);
 
     public async Task<List<ShardCopy>> PrimariesAsync(string index, CancellationToken cancellation)

@@ -9,7 +9,7 @@ internal sealed class RepairPlan
     public List<DamagedIndex> Damaged { get; } = [];
 
     /// <summary>The repairs in which an earlier run has already replaced the index.</summary>
-    public List<UnfinishedRepair> Replaced { get; } = [];
+    public List<UnfinishedRepair> RepairsToFinish { get; } = [];
 
     /// <summary>The repairs that an earlier run began and that are no longer needed, or are not possible now.</summary>
     public List<UnfinishedRepair> Abandoned { get; } = [];
@@ -19,14 +19,14 @@ internal sealed class RepairPlan
     /// <inheritdoc cref="RequestedIndices.Intact"/>
     public List<string> Intact { get; } = [];
 
-    public bool HasRepairs => Damaged.Count + Replaced.Count > 0;
+    public bool HasRepairs => Damaged.Count + RepairsToFinish.Count > 0;
 
     public string Snapshots =>
-        Words.List(Replaced.Select(repair => repair.Snapshot).Union(Damaged.Select(index => index.Snapshot.Snapshot)));
+        Words.List(RepairsToFinish.Select(repair => repair.Snapshot).Union(Damaged.Select(index => index.Snapshot.Snapshot)));
 
     public IEnumerable<string> Lines()
     {
-        foreach (var repair in Replaced)
+        foreach (var repair in RepairsToFinish)
             yield return $"Finish the repair of {repair}: verify the restored index, and allow writes again";
         foreach (var repair in Abandoned) yield return $"Cancel the unfinished repair of {repair.Index}, and leave its data unchanged";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
@@ -38,7 +38,7 @@ internal sealed class RepairPlan
     }
 
     public override string ToString() =>
-        Words.List([.. Replaced.Select(repair => $"{repair}"), .. Damaged.Select(index => $"{index}")]);
+        Words.List([.. RepairsToFinish.Select(repair => $"{repair}"), .. Damaged.Select(index => $"{index}")]);
 
     private static IEnumerable<string> LinesOf(DamagedIndex index)
     {
@@ -49,7 +49,7 @@ internal sealed class RepairPlan
         yield return $"  loses   every write and delete in {index} after {snapshotTime}, permanently";
         if (index.EmptiedShards.Length > 0) yield return "          but writes made since the previous repair attempt began are kept";
 
-        foreach (var line in index.Time?.Lines() ?? []) yield return line;
+        foreach (var line in index.EstimatedTime?.Lines() ?? []) yield return line;
         if (index.StaleCopyNodes.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.StaleCopyNodes)}";
         if (index.Stream is not null)
         {

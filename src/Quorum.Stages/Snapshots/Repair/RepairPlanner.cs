@@ -19,10 +19,10 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
     {
         foreach (var index in indices)
         {
-            var open = record.Of(index);
-            if (open is not null && await IsReplacedAsync(open, cancellation))
+            var unfinished = record.Of(index);
+            if (unfinished is not null && await IsReplacedAsync(unfinished, cancellation))
             {
-                _plan.Replaced.Add(open);
+                _plan.RepairsToFinish.Add(unfinished);
                 continue;
             }
 
@@ -30,26 +30,27 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
             if (skipped is not null) _plan.Skipped.Add(skipped);
 
             var willBeRepaired = _plan.Damaged.Exists(damaged => damaged.Name == index);
-            if (open is not null && !willBeRepaired) _plan.Abandoned.Add(open);
+            if (unfinished is not null && !willBeRepaired) _plan.Abandoned.Add(unfinished);
         }
 
         return _plan;
     }
 
-    private async Task<bool> IsReplacedAsync(UnfinishedRepair open, CancellationToken cancellation)
+    private async Task<bool> IsReplacedAsync(UnfinishedRepair unfinished, CancellationToken cancellation)
     {
-        if (!context.Observed.Indices.ContainsKey(open.Index)) return false;
+        if (!context.Observed.Indices.ContainsKey(unfinished.Index)) return false;
 
         // If a shard was lost after the earlier repair had allowed writes again, start a new repair from the newest snapshot.
-        var current = await context.Client.DefinitionOfAsync(open.Index, cancellation);
-        var isLostAgain = context.Observed.Lost.ContainsKey(open.Index) && (open.IsProved || !current.RefusesWrites);
+        var current = await context.Client.DefinitionOfAsync(unfinished.Index, cancellation);
+        var isLostAgain = context.Observed.LostShardsByIndex.ContainsKey(unfinished.Index)
+            && (unfinished.IsProved || !current.RefusesWrites);
         if (isLostAgain)
         {
-            var lost = await LostShards.ReadAsync(context, open.Index, cancellation);
+            var lost = await LostShards.ReadAsync(context, unfinished.Index, cancellation);
             if (lost.Searches.Count > 0) return false;
         }
 
-        return open.HasReplaced(current);
+        return unfinished.HasReplaced(current);
     }
 
     /// <returns>The reason for skipping the index, or null if the index was added to the plan or needs no repair.</returns>
@@ -57,8 +58,8 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
     {
         if (!context.Observed.Indices.TryGetValue(name, out var settings)) return null;
 
-        var open = record.Of(name);
-        int[] emptiedShards = open is { IsProved: false } ? open.Emptied : [];
+        var unfinished = record.Of(name);
+        int[] emptiedShards = unfinished is { IsProved: false } ? unfinished.Emptied : [];
         var lost = await LostShards.ReadAsync(context, name, cancellation);
         if (lost.Searches.Count == 0 && emptiedShards.Length == 0) return null;
 
@@ -67,21 +68,22 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
 
         // If an earlier repair emptied a shard and did not finish copying its documents back, reuse that repair's snapshot. Newer snapshots
         // contain only the incomplete shard.
-        var snapshotName = emptiedShards.Length > 0 ? requestedSnapshot ?? open!.Snapshot : requestedSnapshot;
+        var snapshotName = emptiedShards.Length > 0 ? requestedSnapshot ?? unfinished!.Snapshot : requestedSnapshot;
         var snapshot = await NewestAsync(settings, snapshotName, cancellation);
         var overridesStaleCopy = requestedSnapshot is not null && snapshot is not null;
-        if (lost.Outdated.Count > 0 && !overridesStaleCopy) return _alternatives.ForStaleCopy(lost, snapshot);
-        if (snapshot is null && emptiedShards.Length > 0 && requestedSnapshot is null) return RepairAlternatives.ForDeletedSnapshot(open!);
+        if (lost.WithStaleCopies.Count > 0 && !overridesStaleCopy) return _alternatives.ForStaleCopy(lost, snapshot);
+        if (snapshot is null && emptiedShards.Length > 0 && requestedSnapshot is null)
+            return RepairAlternatives.ForDeletedSnapshot(unfinished!);
         if (snapshot is null) return _alternatives.ForMissingSnapshot(lost, requestedSnapshot);
 
-        var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.Numbers, snapshot)
+        var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.ShardNumbers, snapshot)
         {
             EmptiedShards = emptiedShards,
             Stream = await RepairRollover.FindStreamAsync(context.Client, settings, cancellation),
-            StaleCopyNodes = [.. lost.Outdated.Select(copy => copy.StaleCopyNodes!).Distinct()],
+            StaleCopyNodes = [.. lost.WithStaleCopies.Select(copy => copy.StaleCopyNode!).Distinct()],
         };
         var obstacle = await FindObstacleAsync(index, settings, cancellation);
-        if (obstacle is null) _plan.Damaged.Add(index with { Time = RepairTime.Of(index, context) });
+        if (obstacle is null) _plan.Damaged.Add(index with { EstimatedTime = RepairTime.Of(index, context) });
         return obstacle;
     }
 

@@ -43,7 +43,7 @@ internal sealed class RepairRollover(RepairContext context, DamagedIndex index, 
 
         // Wait until pending writes to the damaged index have finished or timed out. Log shippers retry after a timeout, but would drop an
         // event that is rejected by the write block that the repair sets next.
-        var wait = context.WaitFor($"the last writes to {index.Name}", PendingWritesTimeout);
+        var wait = context.CreateWait($"the last writes to {index.Name}", PendingWritesTimeout);
         if (await wait.UntilAsync(async () => !await context.Client.HasWritesInProgressAsync(index.Name, cancellation), cancellation))
             return;
 

@@ -35,7 +35,7 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
     /// The settings that a temporary copy takes from the live index, so that the copy is allocated to the same nodes and accepts the same
     /// mappings.
     /// </summary>
-    private static readonly string[] Shared =
+    private static readonly string[] InheritedSettings =
     [
         "index.routing.allocation.require.*", "index.routing.allocation.include.*",
         "index.routing.allocation.exclude.*", "index.analysis.*", "index.similarity.*",
@@ -44,7 +44,7 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
 
     public IndexRestoreRequest CopyRequest(string sourceIndex, string copy)
     {
-        var settings = CurrentSettingsWhere(setting => MatchesAny(Shared, setting));
+        var settings = CurrentSettingsWhere(setting => MatchesAny(InheritedSettings, setting));
         settings[ReplicasSetting] = "0";
         if (current[AutoExpand] is not null) settings[AutoExpand] = "false";
         return new(sourceIndex, copy, settings, NeverRestored);
@@ -55,7 +55,7 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
     public IndexRestoreRequest InPlaceRequest(string sourceIndex, string index, IndexDefinition copy)
     {
         // Unchanged settings are not sent, because a restore rejects some settings even if their value stays the same.
-        var settings = CurrentSettingsWhere(setting => IsSetForCopies(setting) || current[setting] != copy[setting]);
+        var settings = CurrentSettingsWhere(setting => IsOverriddenInCopies(setting) || current[setting] != copy[setting]);
         var removedSettings = copy.Settings
             .Select(setting => setting.Key)
             .Where(setting => current[setting] is null && !MatchesAny(InternalSettings, setting))
@@ -67,8 +67,8 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
         return new(sourceIndex, index, settings, [.. NeverRestored, .. removedSettings]);
     }
 
-    private static bool IsSetForCopies(string setting) =>
-        setting is ReplicasSetting or AutoExpand || MatchesAny(NeverRestored, setting) || MatchesAny(Shared, setting);
+    private static bool IsOverriddenInCopies(string setting) =>
+        setting is ReplicasSetting or AutoExpand || MatchesAny(NeverRestored, setting) || MatchesAny(InheritedSettings, setting);
 
     private JsonObject CurrentSettingsWhere(Func<string, bool> isWanted)
     {

@@ -15,13 +15,13 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
     public const string Prefix = "quorum-refill-";
 
     /// <summary>The temporary name under which the damaged index is restored from its snapshot.</summary>
-    public string SavedCopy => RestoredCopyOf(index);
+    public string RestoredCopy => RestoredCopyOf(index);
 
     /// <summary>
     /// The name of the temporary index in which Quorum rebuilds a red index. It gets the healthy shards from the live index, and the lost
     /// shards' documents from a snapshot.
     /// </summary>
-    public string CompleteCopy => $"{Prefix}{NameHash}-whole";
+    public string RebuiltCopy => $"{Prefix}{NameHash}-whole";
 
     /// <summary>The name of the snapshot of the surviving shards.</summary>
     public string SurvivorsSnapshot => $"{Prefix}{NameHash}-survivors";
@@ -30,7 +30,7 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
     /// The name of the snapshot that holds the rebuilt and verified copy of a red index. Quorum restores this snapshot over the red index
     /// to finish the repair.
     /// </summary>
-    public string ProvedSnapshot => $"{Prefix}{NameHash}-proved";
+    public string VerifiedSnapshot => $"{Prefix}{NameHash}-proved";
 
     private string NameHash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
 
@@ -43,9 +43,11 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
         await context.AwaitPrimariesAsync(restoreRequest.TargetName, cancellation);
     }
 
-    /// <param name="missing">How many of the index's shards have no primary. The snapshot cannot save these shards.</param>
-    /// <exception cref="StageException">The snapshot failed, or its number of unsaved shards is not <paramref name="missing"/>.</exception>
-    public async Task SnapshotAsync(string snapshot, string source, int missing, CancellationToken cancellation)
+    /// <param name="missingShardCount">How many of the index's shards have no primary. The snapshot cannot save these shards.</param>
+    /// <exception cref="StageException">
+    /// The snapshot failed, or its number of unsaved shards is not <paramref name="missingShardCount"/>.
+    /// </exception>
+    public async Task SnapshotAsync(string snapshot, string source, int missingShardCount, CancellationToken cancellation)
     {
         try
         {
@@ -59,7 +61,7 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
         var result =
             await new SnapshotWatch(context.Client, context.Clock, context.Progress)
                 .WaitForEndAsync(RepairContext.Repository, snapshot, cancellation);
-        if (result is { State: SnapshotStates.Success or SnapshotStates.Partial } && result.FailedShards == missing) return;
+        if (result is { State: SnapshotStates.Success or SnapshotStates.Partial } && result.FailedShards == missingShardCount) return;
 
         throw new StageException(
             $"The lost shards of {index} were not restored, and its documents are unchanged. To rebuild the index, "
@@ -71,8 +73,8 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
     {
         // First delete the repair's running snapshots, which aborts them. Then delete the temporary indices. Delete the finished snapshots
         // last, because Elasticsearch does not delete a snapshot while an index is being restored from it.
-        string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
-        string[] copies = [CompleteCopy, SavedCopy];
+        string[] snapshots = [VerifiedSnapshot, SurvivorsSnapshot];
+        string[] copies = [RebuiltCopy, RestoredCopy];
         var listed = context.Client.SnapshotHeadsAsync(RepairContext.Repository, string.Join(',', snapshots), cancellation);
         var existingSnapshots = await listed.ToListAsync(cancellation);
         var running = existingSnapshots.FindAll(each => each.IsRunning);

@@ -36,7 +36,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
 
         // A system index can only be restored as part of its feature state.
         var systemIndices = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
-        var damaged = record.Open.Select(repair => repair.Index).Union(target.Lost.Keys).Except(systemIndices).ToList();
+        var damaged = record.Open.Select(repair => repair.Index).Union(target.LostShardsByIndex.Keys).Except(systemIndices).ToList();
         var toRepair = damaged.FindAll(index => request.Indices.Any(pattern => Selects(pattern, index)));
 
         var intact = new List<string>();

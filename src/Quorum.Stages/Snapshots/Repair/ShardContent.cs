@@ -14,18 +14,18 @@ internal sealed class ShardContent(RepairContext context)
     private const long MaxComparedDocuments = 1_000_000;
 
     /// <summary>Reads the shards' documents page by page, and computes their checksum.</summary>
-    /// <param name="take">Receives each page, and returns the documents to include in the checksum. If reading restarts, this callback
-    /// receives the same documents again.</param>
+    /// <param name="processPage">Receives each page, and returns the documents to include in the checksum.
+    /// If reading restarts, this callback receives the same documents again.</param>
     public Task<ContentChecksum> ChecksumAsync(
         string index,
         int[] shards,
         string activity,
         bool allowsRounding,
-        Func<FoundDocument[], Task<FoundDocument[]>> take,
+        Func<FoundDocument[], Task<FoundDocument[]>> processPage,
         CancellationToken cancellation)
     {
-        var part = context.HidesVectors ? DocumentPart.VersionAndSourceWithVectors : DocumentPart.VersionAndSource;
-        return ChecksumAsync(new(index, part, shards), activity, allowsRounding, take, cancellation);
+        var part = context.ExcludesSourceVectors ? DocumentPart.VersionAndSourceWithVectors : DocumentPart.VersionAndSource;
+        return ChecksumAsync(new(index, part, shards), activity, allowsRounding, processPage, cancellation);
     }
 
     /// <summary>
@@ -53,7 +53,7 @@ internal sealed class ShardContent(RepairContext context)
         DocumentQuery query,
         string activity,
         bool allowsRounding,
-        Func<FoundDocument[], Task<FoundDocument[]>> take,
+        Func<FoundDocument[], Task<FoundDocument[]>> processPage,
         CancellationToken cancellation)
     {
         var total = await context.Client.CountInShardsAsync(query.Index, query.Shards!, cancellation);
@@ -72,7 +72,7 @@ internal sealed class ShardContent(RepairContext context)
                 {
                     Left = secondsLeft >= 1 ? $"about {Words.Seconds(secondsLeft)} left" : null,
                 });
-                foreach (var document in await take(page)) sum.Add(document);
+                foreach (var document in await processPage(page)) sum.Add(document);
                 readCount += page.Length;
             }
 

@@ -19,7 +19,7 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
     /// <exception cref="StageException">The copy does not match the checksum recorded in the snapshot.</exception>
     public async Task RestoreTemporaryCopyAsync(CancellationToken cancellation)
     {
-        var restoreRequest = settings.CopyRequest(index.Name, _workspace.SavedCopy);
+        var restoreRequest = settings.CopyRequest(index.Name, _workspace.RestoredCopy);
         await _workspace.RestoreAsync(index.Snapshot.Snapshot, restoreRequest, cancellation);
 
         var recorded = SnapshotChecksums.Noted(index.Snapshot, index.Name);
@@ -42,12 +42,12 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
     {
         if (index.IsAllLost) return await WithCurrentMappingsAsync(cancellation);
 
-        var rebuiltCopy = _workspace.CompleteCopy;
+        var rebuiltCopy = _workspace.RebuiltCopy;
         await _workspace.SnapshotAsync(_workspace.SurvivorsSnapshot, index.Name, index.MissingShards.Length, cancellation);
         var restoreRequest = settings.CopyRequest(index.Name, rebuiltCopy) with { IsPartial = true };
         await _workspace.RestoreAsync(_workspace.SurvivorsSnapshot, restoreRequest, cancellation);
 
-        foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
+        foreach (var shard in index.LostShardNumbers) await RefillAsync(shard, cancellation);
         var replacement = await SnapshotCopyAsync(rebuiltCopy, cancellation);
 
         // Check that the rebuilt index still matches the live index's healthy shards. Do this last, to catch a slow write that reached the
@@ -62,7 +62,7 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
 
     private async Task<Replacement> WithCurrentMappingsAsync(CancellationToken cancellation)
     {
-        var copy = _workspace.SavedCopy;
+        var copy = _workspace.RestoredCopy;
         var saved = await context.Client.DefinitionOfAsync(copy, cancellation);
         if (JsonNode.DeepEquals(saved.Mappings, current.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
 
@@ -74,20 +74,20 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
 
     private async Task<Replacement> SnapshotCopyAsync(string copy, CancellationToken cancellation)
     {
-        await _workspace.SnapshotAsync(_workspace.ProvedSnapshot, copy, missing: 0, cancellation);
-        return new(_workspace.ProvedSnapshot, copy, copy);
+        await _workspace.SnapshotAsync(_workspace.VerifiedSnapshot, copy, missingShardCount: 0, cancellation);
+        return new(_workspace.VerifiedSnapshot, copy, copy);
     }
 
     private async Task RefillAsync(int shard, CancellationToken cancellation)
     {
-        var rebuiltCopy = _workspace.CompleteCopy;
-        var allowsRounding = context.HidesVectors && LosslessCopyCheck.HasDenseVectors(current);
+        var rebuiltCopy = _workspace.RebuiltCopy;
+        var allowsRounding = context.ExcludesSourceVectors && LosslessCopyCheck.HasDenseVectors(current);
 
         // Earlier Quorum releases began a repair by recreating the lost shard as an empty shard. If such a repair was interrupted, clients
         // may have written to the shard since. Do not overwrite their documents with older ones from the snapshot.
         var existingIds = new HashSet<string>();
         var expected = await ChecksumAsync(rebuiltCopy, "reading", RecordExistingIds);
-        expected.Add(await ChecksumAsync(_workspace.SavedCopy, "refilling", CopyMissingAsync));
+        expected.Add(await ChecksumAsync(_workspace.RestoredCopy, "refilling", CopyMissingAsync));
 
         await context.Client.RefreshAsync(rebuiltCopy, cancellation);
         var found = await ChecksumAsync(rebuiltCopy, "comparing", Task.FromResult);
@@ -117,7 +117,7 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
     {
         try
         {
-            await context.Client.CopyDocumentsAsync(_workspace.CompleteCopy, documents, cancellation);
+            await context.Client.CopyDocumentsAsync(_workspace.RebuiltCopy, documents, cancellation);
         }
         catch (ElasticsearchException e)
             when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)

@@ -14,13 +14,13 @@ internal sealed class IndexRestore(
     /// True if an interrupted run has already set up the restored indices' aliases. This run then leaves the aliases alone, because users
     /// may have changed them since.
     /// </summary>
-    public bool HasAliases { get; init; }
+    public bool AreAliasesSetUp { get; init; }
 
     /// <summary>True to reduce replicas to fit this cluster, because the snapshot is from a cluster that may have had more nodes.</summary>
-    public bool FitsReplicas { get; init; }
+    public bool ReducesReplicas { get; init; }
 
     /// <summary>A callback that runs after the restored indices' aliases are set up, and before the wait for the shards.</summary>
-    public Func<Task> NoteAliasesAsync { get; init; } = () => Task.CompletedTask;
+    public Func<Task> OnAliasesSetUpAsync { get; init; } = () => Task.CompletedTask;
 
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
@@ -28,17 +28,17 @@ internal sealed class IndexRestore(
         // An interrupted run may have restored indices without correcting their aliases, so do that now. For example, if the alias shop has
         // moved to another index since the snapshot, it must not also point to the restored index.
         var alreadyStarted = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
-        if (!HasAliases) await AliasesOf(plan).FixAliasesAsync([.. alreadyStarted], cancellation);
+        if (!AreAliasesSetUp) await AliasesOf(plan).FixAliasesAsync([.. alreadyStarted], cancellation);
 
         await StartPendingAsync(plan, cancellation);
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         WarnOfIndicesNotInStream(plan, plan.DropIndicesNotInStream(settings.ContainsKey));
         await RestartUnplaceableAsync(plan, settings, cancellation);
-        await NoteAliasesAsync();
+        await OnAliasesSetUpAsync();
 
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
         await ArchivedSettings.ClearAsync(client, restored, warn, cancellation);
-        if (FitsReplicas) await SurplusReplicas.RemoveAsync(client, plan.Target, restored, warn, cancellation);
+        if (ReducesReplicas) await SurplusReplicas.RemoveAsync(client, plan.Target, restored, warn, cancellation);
         var backing = plan.Indices.Where(index => index.Stream is not null).Select(index => index.As);
         await new RestoredRetentions(client, watch.Clock, warn).ResetAgesAsync([.. backing], cancellation);
         WarnOfLoneBackingIndices(plan);

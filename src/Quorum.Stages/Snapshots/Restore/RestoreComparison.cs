@@ -167,7 +167,7 @@ internal sealed class RestoreComparison(
         try
         {
             var after = await ReadLiveDigestAsync(index, progress, cancellation);
-            if (after != before && !candidate.IsAppendedTo) return null;
+            if (after != before && !candidate.IsWriteIndex) return null;
 
             var (digest, duration) = await RestoreAndDigestAsync(snapshot, index, progress, cancellation);
             var result = new Result(snapshot.Snapshot, index, digest, duration);
@@ -175,9 +175,9 @@ internal sealed class RestoreComparison(
 
             // A data stream may receive writes all the time, but documents are only added. The restored document count must therefore lie
             // between the original's counts before and after the snapshot.
-            var isBetween = before.Count <= digest.Count && digest.Count <= after.Count;
+            var isCountInRange = before.Count <= digest.Count && digest.Count <= after.Count;
             if (after != before)
-                return isBetween ? result with { LiveCountRange = $"{before.Count} and {after.Count}" } : null;
+                return isCountInRange ? result with { LiveCountRange = $"{before.Count} and {after.Count}" } : null;
 
             // The index did not change during the snapshot, so a difference means that data was lost or damaged.
             throw new StageException(

@@ -25,8 +25,8 @@ public sealed class RestorePlan
         _liveVariants = site.VariantsByOriginalName();
 
         var selected = RestoreSelection.Indices(snapshot, request).Where(index => !IsExistingInternalIndex(index)).ToList();
-        var begun = selected.Where(IsRestored).Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
-        Indices = [.. selected.Where(index => !IsRestoredUnderAnotherName(index, begun))];
+        var restoredOriginalNames = selected.Where(IsRestored).Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
+        Indices = [.. selected.Where(index => !IsRestoredUnderAnotherName(index, restoredOriginalNames))];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
         Features = request.IsWholeCluster
             ? [.. RestoreSelection.Features(snapshot).Except([Security])]
@@ -107,7 +107,7 @@ public sealed class RestorePlan
 
         if (Request.IsWholeCluster)
         {
-            var leftOut = LeftOut().ToList();
+            var leftOut = SkippedNames().ToList();
             if (leftOut.Count > 0) yield return $"  skip    {Listed(leftOut)}";
         }
 
@@ -152,7 +152,7 @@ public sealed class RestorePlan
         _ => $"the system indices of {feature}",
     };
 
-    private IEnumerable<string> LeftOut()
+    private IEnumerable<string> SkippedNames()
     {
         var features = RestoreSelection.Features(Snapshot)
             .Except(Features)
@@ -172,18 +172,19 @@ public sealed class RestorePlan
     /// Returns true if an interrupted run has restored the index's documents under another name. Either its data stream used another form
     /// of the index, or ILM has renamed the index since.
     /// </summary>
-    /// <param name="begun">The first names of the indices that the interrupted run has restored.</param>
-    private bool IsRestoredUnderAnotherName(RestoredIndex index, HashSet<string> begun)
+    /// <param name="restoredOriginalNames">The first names of the indices that the interrupted run has restored.</param>
+    private bool IsRestoredUnderAnotherName(RestoredIndex index, HashSet<string> restoredOriginalNames)
     {
         if (!_isResuming || _target.Indices.ContainsKey(index.As)) return false;
 
-        return LiveVariantsOf(index).Any() || (index.Stream is not null && begun.Contains(IndexNameVariants.OriginalName(index.Name)));
+        return LiveVariantsOf(index).Any()
+            || (index.Stream is not null && restoredOriginalNames.Contains(IndexNameVariants.OriginalName(index.Name)));
     }
 
     private IEnumerable<string> LiveVariantsOf(RestoredIndex index) => _liveVariants[IndexNameVariants.OriginalName(index.As)];
 
     private bool IsRestored(RestoredIndex index) =>
-        _isResuming && PredatesSnapshot(index.As) && !_target.Lost.ContainsKey(index.As);
+        _isResuming && PredatesSnapshot(index.As) && !_target.LostShardsByIndex.ContainsKey(index.As);
 
     /// <summary>
     /// Returns true if the index was created before the snapshot. This distinguishes a restored index, which keeps its original creation

@@ -31,9 +31,9 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
             progress.Report(new("verification", "reading", (double)proofs.Count / plan.Indices.Count, index.As));
 
             var recorded = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
-            var max = recorded is null ? Math.Min(documentBudget, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
-            var digest = await IndexDigest.ReadUpToAsync(client, index.As, max, cancellation);
-            if (digest.Count <= max) documentBudget -= digest.Count;
+            var documentLimit = recorded is null ? Math.Min(documentBudget, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
+            var digest = await IndexDigest.ReadUpToAsync(client, index.As, documentLimit, cancellation);
+            if (digest.Count <= documentLimit) documentBudget -= digest.Count;
 
             if (recorded is not null)
             {
@@ -41,7 +41,7 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
             }
             else if (plan.Request is { From: null, Prefix: not "" } && readable.Contains(index.Name))
             {
-                var live = await IndexDigest.ReadUpToAsync(client, index.Name, max, cancellation);
+                var live = await IndexDigest.ReadUpToAsync(client, index.Name, documentLimit, cancellation);
                 proofs.Add(CompareWithLive(index, digest, live));
             }
             else

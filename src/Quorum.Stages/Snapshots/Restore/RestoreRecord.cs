@@ -77,7 +77,7 @@ internal sealed record RestoreRecord(
         string[] features, RestoreSite target, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
     {
         var requested = recorded.FeatureStates.Where(feature => features.Contains(feature.FeatureName));
-        var lost = requested.SelectMany(feature => feature.Indices).Where(target.Lost.ContainsKey).ToList();
+        var lost = requested.SelectMany(feature => feature.Indices).Where(target.LostShardsByIndex.ContainsKey).ToList();
         if (lost.Count == 0) return false;
 
         var later = all.Where(each => each.EndTimeInMillis > (SnapshotsUntil ?? recorded.EndTimeInMillis));

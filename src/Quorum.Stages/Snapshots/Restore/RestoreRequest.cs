@@ -77,12 +77,12 @@ public sealed partial record RestoreRequest(
                 + "from this cluster's snapshots, use --restore-prefix instead, which gives the copy a new name"));
         if (replaces && prefix is not null) RefusePrefix("cannot be combined with RestoreReplace, which keeps the original names");
 
-        Expect(
-            Name(), "RestoreSnapshot", [snapshot],
+        ValidateValues(
+            NamePattern(), "RestoreSnapshot", [snapshot],
             "a snapshot's name or the start of its name, in lower case, e.g. quorum-nightly-2027.01.31");
-        Expect(Name(), "RestoreIndices", indexNames, "lower-case names of indices or data streams, e.g. books+logs-*");
-        Expect(WordPattern(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
-        Expect(WordPattern(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
+        ValidateValues(NamePattern(), "RestoreIndices", indexNames, "lower-case names of indices or data streams, e.g. books+logs-*");
+        ValidateValues(WordPattern(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
+        ValidateValues(WordPattern(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
         if (from is not null && SnapshotLocation.Parse(from) is null)
             problems.Add(new("RestoreFrom", from, $"expected {SnapshotLocation.ExpectedFormat}"));
 
@@ -94,7 +94,7 @@ public sealed partial record RestoreRequest(
         if (problems.Count > 0) throw new InputException(problems);
         return request;
 
-        void Expect(Regex pattern, string parameter, IEnumerable<string?> values, string expected)
+        void ValidateValues(Regex pattern, string parameter, IEnumerable<string?> values, string expected)
         {
             foreach (var value in values.OfType<string>().Where(value => !pattern.IsMatch(value)))
                 problems.Add(new(parameter, value, $"expected {expected}"));
@@ -103,10 +103,10 @@ public sealed partial record RestoreRequest(
         void RefusePrefix(string why) => problems.Add(new("RestorePrefix", request.Prefix, why));
     }
 
-    internal static bool IsValidName(string text) => Name().IsMatch(text);
+    internal static bool IsValidName(string text) => NamePattern().IsMatch(text);
 
     [GeneratedRegex("""^(?![-_])[^\p{Lu}\p{C}\s\\/?"<>|,#]{1,255}\z""")]
-    private static partial Regex Name();
+    private static partial Regex NamePattern();
 
     [GeneratedRegex(@"^[a-z0-9][a-z0-9_-]{0,63}\z")]
     private static partial Regex WordPattern();

@@ -21,7 +21,7 @@ public sealed record RestoreSite(
     public ElasticsearchVersion Oldest => Nodes.Min(node => ElasticsearchVersion.Parse(node.Version));
 
     /// <summary>The shards that had a primary once and have lost it, by index.</summary>
-    internal IReadOnlyDictionary<string, int[]> Lost { get; init; } = new Dictionary<string, int[]>();
+    internal IReadOnlyDictionary<string, int[]> LostShardsByIndex { get; init; } = new Dictionary<string, int[]>();
 
     /// <summary>The indices and data streams of each alias.</summary>
     internal IReadOnlyDictionary<string, string[]> Aliases { get; init; } = new Dictionary<string, string[]>();
@@ -60,12 +60,12 @@ public sealed record RestoreSite(
 
         var aliases = await client.AliasesAsync(cancellation);
         var rates = nodes.Where(node => node.HoldsData).Select(node => CopyRate.Of(node, settings) ?? long.MaxValue);
-        return new(nodes, indices, names, freeBytes) { Lost = lost, Aliases = aliases, RestoreRates = [.. rates] };
+        return new(nodes, indices, names, freeBytes) { LostShardsByIndex = lost, Aliases = aliases, RestoreRates = [.. rates] };
     }
 
     /// <summary>Returns the indices that ILM may have renamed or may rename, by the names with which they were created.</summary>
     internal ILookup<string, string> VariantsByOriginalName() =>
-        Indices.Values.Where(IndexNameVariants.MayBeOfIlm).Select(index => index.Name).ToLookup(IndexNameVariants.OriginalName);
+        Indices.Values.Where(IndexNameVariants.MayBeManagedByIlm).Select(index => index.Name).ToLookup(IndexNameVariants.OriginalName);
 
     /// <summary>
     /// Returns the allocation filters that must be dropped so that the index can be allocated. Normally these are the filters that match no

@@ -142,10 +142,11 @@ public sealed partial class RestoreSource
 
     private static string BucketOf(SnapshotLocation parsedLocation, QuorumSettings settings)
     {
-        var readable = settings.Infra.RestoreFrom;
-        if (settings.Infra.Snapshots.Bucket is { } backups) readable = [.. readable, $"{backups.Name}/{settings.ClusterName}"];
+        var readableLocations = settings.Infra.RestoreFrom;
+        if (settings.Infra.Snapshots.Bucket is { } backups)
+            readableLocations = [.. readableLocations, $"{backups.Name}/{settings.ClusterName}"];
 
-        var matching = readable.Select(entry => entry.Split('/')[0]).Distinct().Where(MatchesBucket).Where(MayBeRead).ToList();
+        var matching = readableLocations.Select(entry => entry.Split('/')[0]).Distinct().Where(MatchesBucket).Where(MayBeRead).ToList();
         if (matching.Contains(parsedLocation.Name!)) return parsedLocation.Name!;
         if (matching.Count == 1) return matching[0];
         if (matching.Count > 1)
@@ -159,14 +160,15 @@ public sealed partial class RestoreSource
             : (from, "");
         throw new StageException(
             $"The nodes have no permission to read snapshots from {from}. "
-                + $"Additional buckets that they may read: {RestoreSelection.Listed(readable)}.",
+                + $"Additional buckets that they may read: {RestoreSelection.Listed(readableLocations)}.",
             $"add \"restoreFrom\": [\"{entry}\"] to InfraOptions{hint}, then as an administrator run {Advice.ProvisionInfra}");
 
         bool MatchesBucket(string bucket) =>
             bucket == parsedLocation.Name || bucket.StartsWith($"{parsedLocation.Name}-snapshots-", StringComparison.Ordinal);
 
         bool MayBeRead(string bucket) =>
-            readable.Any(allowed => $"{bucket}/{parsedLocation.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
+            readableLocations.Any(allowed =>
+                $"{bucket}/{parsedLocation.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
     }
 
     /// <summary>

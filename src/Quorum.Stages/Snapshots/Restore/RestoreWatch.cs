@@ -48,13 +48,15 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
 
             // Recoveries of other indices also count as progress, because the restored shards may be queued behind them.
             var recoveries = await client.RecoveriesAsync(cancellation);
-            var served = copies.Count(copy => copy.Serves);
-            var hasProgressed = wait.RecordProgress((served, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
+            var startedCount = copies.Count(copy => copy.Serves);
+            var hasProgressed = wait.RecordProgress(
+                (startedCount, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
 
-            var started = $"{served} of {copies.Count} started";
-            var step = new StageProgress(kind, activity, (double)served / copies.Count, started);
-            progress.Report(WithBytes(step, meter, copies.Count, served, [.. recoveries.Where(each => indices.Contains(each.Index))]));
-            statusText = $"{served} of {copies.Count} {kind} have started, and {waiting.ShardName} is still waiting";
+            var started = $"{startedCount} of {copies.Count} started";
+            var step = new StageProgress(kind, activity, (double)startedCount / copies.Count, started);
+            progress.Report(
+                WithBytes(step, meter, copies.Count, startedCount, [.. recoveries.Where(each => indices.Contains(each.Index))]));
+            statusText = $"{startedCount} of {copies.Count} {kind} have started, and {waiting.ShardName} is still waiting";
 
             var isBusy = recoveries.Count > 0 || all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating);
             idlePolls = hasProgressed || isBusy ? 0 : idlePolls + 1;
@@ -75,10 +77,12 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     /// Adds estimated bytes to the progress. Elasticsearch only reports the sizes of recovering shards, so the other shards are assumed to
     /// have the same average size.
     /// </summary>
-    private static StageProgress WithBytes(StageProgress step, CopyMeter meter, int copies, int served, List<RunningRecovery> running)
+    private static StageProgress WithBytes(StageProgress step, CopyMeter meter, int copies, int startedCount, List<RunningRecovery> running)
     {
         var average = running.Count == 0 ? 0 : running.Sum(each => each.Bytes) / running.Count;
-        return average == 0 ? step : meter.Describe(step, (served * average) + running.Sum(each => each.BytesRecovered), copies * average);
+        return average == 0
+            ? step
+            : meter.Describe(step, (startedCount * average) + running.Sum(each => each.BytesRecovered), copies * average);
     }
 
     private async Task<bool> IsRedAsync(ShardCopy copy, CancellationToken cancellation)

@@ -161,7 +161,7 @@ internal sealed class RestoredLogins(
         // This login comes from another cluster's snapshot, so do not mark it as managed by this cluster's users.yml. If users.yml lists
         // the login, applying that file adds the mark.
         await accounts.EnsurePasswordAsync(unknownAccount with { Declared = false }, cancellation);
-        var secrets = unknownAccount.Key is { IsWanted: true } ? "password and API key" : "password";
+        var secrets = unknownAccount.KeySetting is { IsWanted: true } ? "password and API key" : "password";
         return $"the login {unknownAccount.Name} was restored from another cluster, with its permissions and a new {secrets}; "
             + $"to see its connection details, run {unknownAccount.Command}";
     }

@@ -21,17 +21,17 @@ internal static partial class TimeParser
     /// </summary>
     public static DateTimeOffset? Parse(string text)
     {
-        var withOffset = Utc().Replace(text.Trim('[', ']'), "+00:00");
-        var normalized = Fraction().Replace(withOffset, ".$1");
+        var withOffset = UtcSuffixPattern().Replace(text.Trim('[', ']'), "+00:00");
+        var normalized = FractionPattern().Replace(withOffset, ".$1");
         var isTime =
             DateTimeOffset.TryParseExact(normalized, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AllowWhiteSpaces, out var time);
         return isTime ? time : null;
     }
 
     [GeneratedRegex("UTC|GMT|Z")]
-    private static partial Regex Utc();
+    private static partial Regex UtcSuffixPattern();
 
     // .NET parses at most seven fractional digits, and does not accept a decimal comma.
     [GeneratedRegex("[.,]([0-9]{1,7})[0-9]*")]
-    private static partial Regex Fraction();
+    private static partial Regex FractionPattern();
 }

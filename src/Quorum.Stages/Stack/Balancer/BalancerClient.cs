@@ -12,7 +12,10 @@ internal sealed record FoundBalancer(string Arn, IReadOnlyDictionary<string, str
 
 /// <summary>Reads and sets a load balancer's subnets. <see cref="AwsFailures"/> classifies each failure.</summary>
 internal sealed class BalancerClient(
-    Func<string, HttpClient> signed, Func<string, Task<HttpClient>> createWriteClient, IAmazonEC2 ec2, CancellationToken cancellation)
+    Func<string, HttpClient> createSignedClient,
+    Func<string, Task<HttpClient>> createWriteClient,
+    IAmazonEC2 ec2,
+    CancellationToken cancellation)
 {
     private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
 
@@ -21,7 +24,7 @@ internal sealed class BalancerClient(
     /// <returns>Null when the account has no balancer of this name.</returns>
     public async Task<FoundBalancer?> FindAsync(string name)
     {
-        using var http = signed(Service);
+        using var http = createSignedClient(Service);
         var response = await CallAsync(http, "DescribeLoadBalancers", [new("Names.member.1", name)]);
         if (Find(response, "LoadBalancerArn") is not { } arn) return null;
 

@@ -21,9 +21,10 @@ internal static class BalancerGuard
     /// <summary>Returns the stack's endpoint service in front of the balancer, or null.</summary>
     public static GraphResource? FindEndpointService(ResourceGraph stack)
     {
-        var inArn = $"/{stack.Named(Name)?.Text("name")}/";
+        var arnFragment = $"/{stack.Named(Name)?.Text("name")}/";
         return stack.OfType(AwsTypes.EndpointService)
-            .FirstOrDefault(service => service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(inArn, StringComparison.Ordinal)));
+            .FirstOrDefault(service =>
+                service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(arnFragment, StringComparison.Ordinal)));
     }
 
     /// <summary>
@@ -47,7 +48,7 @@ internal static class BalancerGuard
 
     /// <exception cref="StageException">The plan replaces the load balancer without <c>--allow balancer</c>. Also thrown despite that
     /// option if a PrivateLink endpoint service uses the load balancer, because AWS would refuse the deletion.</exception>
-    public static void Require(IReadOnlyList<PlannedStep> plan, ResourceGraph stack, Consent consent)
+    public static void RequireNoReplacement(IReadOnlyList<PlannedStep> plan, ResourceGraph stack, Consent consent)
     {
         var replaced = plan.Where(step => step.Operation == OperationType.Replace).Select(step => step.Name).ToList();
         if (!replaced.Contains(Name)) return;

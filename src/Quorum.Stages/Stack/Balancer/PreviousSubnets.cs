@@ -23,15 +23,15 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
 
     private readonly GraphResource? _balancer = stack.State.Graph.Named(BalancerGuard.Name);
     private readonly FormerZone? _formerZone = new ZoneExchange(settings.Infra, StackZone.ZonesIn(stack.State.Graph)).ReplacedZone;
-    private string[] _leaving = [];
-    private string? _obstacle;
+    private string[] _subnetsToRemove = [];
+    private string? _whyNotRemovable;
     private bool _hasReadFailed;
 
     /// <summary>
     /// Quorum's settings for the first stack update when the cluster leaves an availability zone. They keep that zone's subnet, because
     /// Quorum detaches the load balancer from the subnet only after this update.
     /// </summary>
-    public QuorumSettings FirstUpdateSettings => (_leaving, _formerZone) switch
+    public QuorumSettings FirstUpdateSettings => (_subnetsToRemove, _formerZone) switch
     {
         ([], _) => settings,
         (_, null) => SettingsKeepingBalancerSubnets,
@@ -44,9 +44,9 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     /// </summary>
     public QuorumSettings PreviewSettings => CanBeRemoved ? SettingsKeepingBalancerSubnets : FirstUpdateSettings;
 
-    private QuorumSettings SettingsKeepingBalancerSubnets => WithKeptSlots(settings.Infra.Kept with { BalancerSubnets = _leaving });
+    private QuorumSettings SettingsKeepingBalancerSubnets => WithKeptSlots(settings.Infra.Kept with { BalancerSubnets = _subnetsToRemove });
 
-    private bool CanBeRemoved => _leaving.Length > 0 && _obstacle is null;
+    private bool CanBeRemoved => _subnetsToRemove.Length > 0 && _whyNotRemovable is null;
 
     private BalancerClient Client => new(stack.Clients.CreateSignedClient, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
 
@@ -57,9 +57,9 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     public static async Task<PreviousSubnets> ReadAsync(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
     {
         var previous = new PreviousSubnets(stack, settings, cancellation);
-        previous._leaving = previous.SubnetsToRemove();
-        if (previous._leaving.Length > 0)
-            previous._obstacle = await AwsFailures.OrElse(previous.OnReadFailure, previous.CheckDetachableAsync);
+        previous._subnetsToRemove = previous.SubnetsToRemove();
+        if (previous._subnetsToRemove.Length > 0)
+            previous._whyNotRemovable = await AwsFailures.OrElse(previous.OnReadFailure, previous.CheckDetachableAsync);
         return previous;
     }
 
@@ -72,13 +72,13 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     {
         if (!CanBeRemoved) return false;
 
-        stack.Log.Report(BalancerGuard.Name, "leaving the previous zone", Words.List(_leaving));
+        stack.Log.Report(BalancerGuard.Name, "leaving the previous zone", Words.List(_subnetsToRemove));
         // The next call changes the load balancer without Pulumi. First mark it as outdated in the Pulumi state, so that the next run
         // refreshes it if this process is killed.
         await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
-        _obstacle = await AwsFailures.OrElse(DescribeFailure, () => RemoveAsync(clock));
+        _whyNotRemovable = await AwsFailures.OrElse(DescribeFailure, () => RemoveAsync(clock));
         await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(adopted: []);
-        return _obstacle is null;
+        return _whyNotRemovable is null;
     }
 
     /// <summary>
@@ -87,8 +87,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     /// </summary>
     public StackPlan AddTo(StackPlan plan)
     {
-        if (_balancer is null || _leaving is []) return plan;
-        if (_obstacle is not null) return plan with { Warnings = [.. plan.Warnings, Warn()] };
+        if (_balancer is null || _subnetsToRemove is []) return plan;
+        if (_whyNotRemovable is not null) return plan with { Warnings = [.. plan.Warnings, LogKeptSubnetWarning()] };
         if (plan.Steps.Any(step => step.Urn == _balancer.Urn)) return plan;
 
         return plan with
@@ -104,8 +104,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     {
         if (!_hasReadFailed) return AddTo(plan);
 
-        var warning = $"not checked: whether the load balancer can leave the subnet {Words.List(_leaving)} of the previous zone, "
-            + $"because {_obstacle}. A deployment checks this, and removes the subnet if it can";
+        var warning = $"not checked: whether the load balancer can leave the subnet {Words.List(_subnetsToRemove)} of the previous zone, "
+            + $"because {_whyNotRemovable}. A deployment checks this, and removes the subnet if it can";
         return plan with { Warnings = [.. plan.Warnings, warning] };
     }
 
@@ -115,10 +115,11 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         return DescribeFailure(failure);
     }
 
-    private string Warn()
+    private string LogKeptSubnetWarning()
     {
-        var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} in the availability zone that the cluster is leaving, "
-            + $"because {_obstacle}. "
+        var warning = $"the load balancer keeps the subnet {Words.List(_subnetsToRemove)} "
+            + $"in the availability zone that the cluster is leaving, "
+            + $"because {_whyNotRemovable}. "
             + $"The unused subnet does no harm, and each deployment tries again to remove it; see {Advice.Docs("zone-lost")}";
 
         // Log the warning as well as returning it for the summary. The stack update that removes drained slots prints no summary, so the
@@ -132,11 +133,12 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         var infra = settings.Infra;
         if (_balancer is null || !infra.LoadBalancer || infra.Kept.FormerZone is not null) return [];
 
-        var present = _balancer.Texts("subnets").ToList();
-        if (_formerZone is not null) return [.. present.Where(id => id == stack.State.Graph.Named($"private-{_formerZone.Letter}")?.Id)];
+        var currentSubnets = _balancer.Texts("subnets").ToList();
+        if (_formerZone is not null)
+            return [.. currentSubnets.Where(id => id == stack.State.Graph.Named($"private-{_formerZone.Letter}")?.Id)];
 
-        var staysInExternalVpc = present.Intersect(infra.SubnetIds).Any();
-        return staysInExternalVpc ? [.. present.Except(infra.SubnetIds)] : [];
+        var staysInExternalVpc = currentSubnets.Intersect(infra.SubnetIds).Any();
+        return staysInExternalVpc ? [.. currentSubnets.Except(infra.SubnetIds)] : [];
     }
 
     /// <returns>The reason why the old subnets cannot be detached from the load balancer, or null if there is no obstacle.</returns>
@@ -144,8 +146,11 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     {
         // A load balancer has only one subnet per zone, so it cannot keep an old subnet whose replacement is in the same zone.
         var found = await FindAsync();
-        _leaving = [.. _leaving.Where(id => found?.Zones.GetValueOrDefault(id) is { } zone && !settings.Infra.Zones.Contains(zone))];
-        if (_leaving is [] || BalancerGuard.FindEndpointService(stack.State.Graph)?.Id is not { } service) return null;
+        _subnetsToRemove =
+        [
+            .. _subnetsToRemove.Where(id => found?.Zones.GetValueOrDefault(id) is { } zone && !settings.Infra.Zones.Contains(zone))
+        ];
+        if (_subnetsToRemove is [] || BalancerGuard.FindEndpointService(stack.State.Graph)?.Id is not { } service) return null;
 
         var endpoints = await Client.EndpointsOfAsync(service);
         return endpoints is []
@@ -156,12 +161,12 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     /// <inheritdoc cref="CheckDetachableAsync"/>
     private async Task<string?> RemoveAsync(IClock clock)
     {
-        if (await FindAsync() is { } found) await Client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except(_leaving));
+        if (await FindAsync() is { } found) await Client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except(_subnetsToRemove));
 
         var wait = new Wait("the load balancer to leave the previous zone", RemovalTimeout, Backoff, clock);
         return await wait.UntilAsync(HasLeftAsync, cancellation) ? null : $"AWS has not removed it within {Durations.Text(RemovalTimeout)}";
 
-        async Task<bool> HasLeftAsync() => await FindAsync() is not { } balancer || !_leaving.Any(balancer.Zones.ContainsKey);
+        async Task<bool> HasLeftAsync() => await FindAsync() is not { } balancer || !_subnetsToRemove.Any(balancer.Zones.ContainsKey);
     }
 
     private Task<FoundBalancer?> FindAsync() => Client.FindAsync(_balancer!.Text("name")!);

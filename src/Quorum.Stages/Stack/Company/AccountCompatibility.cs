@@ -52,8 +52,8 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
         var templates = stack.OfType(AwsTypes.LaunchTemplate).ToList();
         var keys = new KmsKeyCompatibility(config, kms, cancellation);
 
-        var isInTheVpc = stack.OfType(AwsTypes.Zone).Any(zone => zone.TextsIn("vpcs", "vpcId").Contains(config.VpcId));
-        if (config.VpcId.Length > 0 && !isInTheVpc)
+        var alreadyUsesVpc = stack.OfType(AwsTypes.Zone).Any(zone => zone.TextsIn("vpcs", "vpcId").Contains(config.VpcId));
+        if (config.VpcId.Length > 0 && !alreadyUsesVpc)
             yield return (config.VpcId, () => NetworkCompatibility.CheckAsync(ec2, config, cancellation));
 
         var rootKeys = templates.SelectMany(template => template.TextsIn("blockDeviceMappings", "ebs", "kmsKeyId"));
@@ -62,8 +62,8 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
         var hasVolumes = stack.OfType(AwsTypes.Volume).Any();
         if (config.KmsKey == "aws" && !hasVolumes) yield return ("the default key of EBS", () => keys.CheckDefaultKeyAsync(ec2));
 
-        var isInUse = templates.Exists(template => template.Text("imageId") == config.AmiId);
-        if (config.AmiId.Length > 0 && !isInUse)
+        var alreadyUsesAmi = templates.Exists(template => template.Text("imageId") == config.AmiId);
+        if (config.AmiId.Length > 0 && !alreadyUsesAmi)
             yield return (config.AmiId, () => AmiCompatibility.CheckAsync(ec2, keys, config, cancellation));
     }
 }

@@ -45,9 +45,9 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int HarmlessC
     private static string? WarningFor(SecurityGroupRule rule, string group)
     {
         var (_, protocol, from, to, source) = KeyOf(rule);
-        var isWide = IPNetwork.TryParse(source, out var block) && block.PrefixLength < MinPrivatePrefixLength;
+        var isWideCidr = IPNetwork.TryParse(source, out var cidr) && cidr.PrefixLength < MinPrivatePrefixLength;
         var coversTransport = protocol == "-1" || (protocol == "tcp" && from <= Firewall.TransportPort && Firewall.TransportPort <= to);
-        if (!isWide && !(group == "sg-slots" && coversTransport)) return null;
+        if (!isWideCidr && !(group == "sg-slots" && coversTransport)) return null;
 
         var ports = protocol == "-1" ? "all ports" : from == to ? $"port {from}" : $"ports {from} to {to}";
         var revoke = ShellCommand.Of(
@@ -56,19 +56,19 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int HarmlessC
             + $"To remove the rule, run this in the cluster's region: {revoke}";
     }
 
-    private static Content KeyOf(SecurityGroupRule rule) => new(
+    private static RuleKey KeyOf(SecurityGroupRule rule) => new(
         rule.GroupId,
         rule.IpProtocol,
         rule.FromPort ?? AllPorts,
         rule.ToPort ?? AllPorts,
         rule.CidrIpv4 ?? rule.CidrIpv6 ?? rule.PrefixListId ?? rule.ReferencedGroupInfo?.GroupId);
 
-    private static Content KeyOf(GraphResource rule) => new(
+    private static RuleKey KeyOf(GraphResource rule) => new(
         rule.Text("securityGroupId"),
         rule.Text("ipProtocol"),
         rule.Number("fromPort") ?? AllPorts,
         rule.Number("toPort") ?? AllPorts,
         rule.Text("cidrIpv4") ?? rule.Text("cidrIpv6") ?? rule.Text("prefixListId") ?? rule.Text("referencedSecurityGroupId"));
 
-    private sealed record Content(string? Group, string? Protocol, int From, int To, string? Source);
+    private sealed record RuleKey(string? Group, string? Protocol, int FromPort, int ToPort, string? Source);
 }

@@ -10,8 +10,9 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Company;
 
 /// <summary>Looks for GitHub's OIDC provider before an update creates it, because an account can have only one.</summary>
-/// <param name="signed">Creates an HTTP client that signs requests for the given AWS service.</param>
-internal sealed class GitHubProviderCheck(QuorumSettings settings, Func<string, HttpClient> signed, CancellationToken cancellation)
+/// <param name="createSignedClient">Creates an HTTP client that signs requests for the given AWS service.</param>
+internal sealed class GitHubProviderCheck(
+    QuorumSettings settings, Func<string, HttpClient> createSignedClient, CancellationToken cancellation)
 {
     private const string ApiAction = "GetOpenIDConnectProvider";
 
@@ -41,7 +42,7 @@ internal sealed class GitHubProviderCheck(QuorumSettings settings, Func<string, 
     private async Task<bool> IsForeignAsync()
     {
         var arn = GitHubTrust.ProviderArn(settings.Infra);
-        using var http = signed("iam");
+        using var http = createSignedClient("iam");
         using var form = new FormUrlEncodedContent(
             [new("Action", ApiAction), new("Version", "2010-05-08"), new("OpenIDConnectProviderArn", arn)]);
         try

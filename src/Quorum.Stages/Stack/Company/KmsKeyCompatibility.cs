@@ -14,7 +14,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     private const string Name = "key-policy", AwsManagedKey = "alias/aws/ebs";
     private const string AutoScalingDeniedText = "Auto Scaling, so each new instance would be terminated at launch";
 
-    private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
+    private string AutoScalingAccessAdvice => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
 
     /// <summary>
     /// Checks that the cluster may use the configured KMS key. A key whose policy cannot be read also counts as a problem, because the risk
@@ -53,16 +53,17 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     public async Task<List<AccountProblem>> CheckDefaultKeyAsync(IAmazonEC2 ec2)
     {
         var defaultKey = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
-        if (await CustomerKeyAsync(defaultKey) is not { } arn) return [];
+        if (await CustomerManagedKeyArnAsync(defaultKey) is not { } arn) return [];
 
         var policy = await PolicyOfAsync(arn);
         var instanceRole = config.IamArn("role", "instance");
         if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.MissingActions(needed, instanceRole).Count == 0))
-            return (await CheckAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
+            return (await CheckAutoScalingAsync(arn, policy))
+                .ConvertAll(problem => new AccountProblem(problem, AutoScalingAccessAdvice, Name));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
         var fix = $"to have Quorum create a key for this cluster, set \"kmsKey\": \"own\" in InfraOptions; "
-            + $"or, to use the account's key, set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
+            + $"or, to use the account's key, set \"kmsKey\": \"{arn}\" in InfraOptions, and {AutoScalingAccessAdvice}";
         return [new(problem, fix, Name)];
     }
 
@@ -73,7 +74,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         var problems = await CheckOrDescribeErrorAsync($"the key of {config.AmiId}", async () =>
         {
             var response = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
-            if (await CustomerKeyAsync(response.Snapshots[0].KmsKeyId) is not { } arn) return [];
+            if (await CustomerManagedKeyArnAsync(response.Snapshots[0].KmsKeyId) is not { } arn) return [];
 
             key = arn;
             return await CheckAutoScalingAsync(arn, await PolicyOfAsync(arn));
@@ -117,7 +118,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     }
 
     /// <returns>The key's ARN, or null when AWS manages it.</returns>
-    private async Task<string?> CustomerKeyAsync(string id)
+    private async Task<string?> CustomerManagedKeyArnAsync(string id)
     {
         if (id.EndsWith(AwsManagedKey, StringComparison.Ordinal)) return null;
         if (IsOfAnotherAccount(id)) return id;

@@ -12,7 +12,7 @@ namespace Quorum.Stack.Company;
 /// </summary>
 internal static class SavedTags
 {
-    private static readonly Version FirstToSaveNone = new(1, 4, 0);
+    private static readonly Version FirstReleaseWithoutSavedTags = new(1, 4, 0);
 
     /// <summary>
     /// Returns the keys of the tags that the plan would remove, but that somebody else appears to have added. Quorum puts the team's tags
@@ -20,7 +20,9 @@ internal static class SavedTags
     /// </summary>
     public static List<string> ForeignKeys(ResourceGraph stack, StackPlan plan, InfraConfig config)
     {
-        if (Version.TryParse(PulumiExport.Text(stack.Outputs, QuorumRelease.Output), out var last) && last >= FirstToSaveNone) return [];
+        if (Version.TryParse(PulumiExport.Text(stack.Outputs, QuorumRelease.OutputName), out var last)
+            && last >= FirstReleaseWithoutSavedTags)
+            return [];
 
         var undeclared = StackTags.KeysOf(stack.Resources).Except(TagRules.KeysOf(config));
         return [.. undeclared.Where(key => UrnsWithTag(key).All(urn => plan.RemovedTags.Contains((urn, key))) && !IsOnAllResources(key))];

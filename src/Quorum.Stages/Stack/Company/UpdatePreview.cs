@@ -44,7 +44,7 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
 
         // Both previews can have updates that only remove the newly ignored tags. The run avoids those by correcting the state first.
         var unrefreshedPlan = await engine.PreviewAsync(refresh: false, cancellation);
-        unrefreshedPlan = unrefreshedPlan.Without(UrnsLosingForeignTags(unrefreshedPlan).Except(unrefreshedPlan.Redeclared));
+        unrefreshedPlan = unrefreshedPlan.Without(UrnsLosingForeignTags(unrefreshedPlan).Except(unrefreshedPlan.ChangedInProgram));
         return unrefreshedPlan.WithRefreshedPlan(plan.Without(UrnsLosingForeignTags(plan)));
     }
 

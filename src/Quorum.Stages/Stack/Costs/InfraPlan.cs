@@ -22,7 +22,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// Limits that keep a plan short: how many new resources it lists by name, and how many resources with only a tag change. New resources
     /// that hold data or run a node are always listed, as are all other changes and removals.
     /// </summary>
-    private const int MostAdditionsListed = 20, MostRetaggedListed = 5;
+    private const int MaxAdditionsListed = 20, MaxRetaggedListed = 5;
 
     /// <param name="since">An earlier JSON export of the stack's resources, to compare the plan with. On the embedded AWS, the default is
     /// the last deployed stack. On a real account there is no default, because Pulumi's preview reports the changes.</param>
@@ -45,7 +45,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// <summary>
     /// The resources that are priced. Unlike <see cref="Graph"/>, they exclude slots that will be removed after draining.
     /// </summary>
-    internal ResourceGraph Billed
+    internal ResourceGraph BilledGraph
     {
         get => field ?? Graph;
         init => field = value with { HasSpareX86Image = Graph.HasSpareX86Image };
@@ -53,7 +53,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 
     /// <summary>The products whose prices are needed, including those of resources that will be removed.</summary>
     internal IReadOnlyCollection<Product> Products =>
-        [.. BilledItems.Of(Billed).Concat(BilledItems.Of(Before ?? Billed)).SelectMany(item => item.Parts)];
+        [.. BilledItems.Of(BilledGraph).Concat(BilledItems.Of(Before ?? BilledGraph)).SelectMany(item => item.Parts)];
 
     /// <summary>Whether the plan changes the stack's outputs, which the later stages read.</summary>
     internal bool ChangesOutputs => Before is null || !JsonElement.DeepEquals(Before.Outputs, Graph.Outputs);
@@ -63,7 +63,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 
     private ResourceGraph? Before { get; init; }
 
-    private string PriceChange => Bill.RenderChange(Before ?? Billed, Billed, Prices);
+    private string PriceChange => Bill.RenderChange(Before ?? BilledGraph, BilledGraph, Prices);
 
     public string Tree => PlanTree.Render(Graph);
 
@@ -79,10 +79,10 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             .Append(changes)
             .Append('\n')
             .Append(PriceChange is { Length: > 0 } change ? $"{change}\n" : "")
-            .Append(Bill.Render(Billed, Prices))
+            .Append(Bill.Render(BilledGraph, Prices))
             .Append('\n');
-        const string meaning = "These are Quorum's rules for a stack, e.g. nothing is public and everything is encrypted.";
-        if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken. {meaning}\n");
+        const string policyExplanation = "These are Quorum's rules for a stack, e.g. nothing is public and everything is encrypted.";
+        if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken. {policyExplanation}\n");
         foreach (var line in BrokenPolicies) text.Append($"{line}\n");
         return text.ToString();
     }
@@ -91,7 +91,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     internal string RenderComparison() => RenderDiff() + PriceChange switch
     {
         "" => Diff.IsEmpty ? "" : "\nThe price stays the same.\n",
-        var change => $"\n{change}{Bill.Notes(Billed, Prices)}",
+        var change => $"\n{change}{Bill.Notes(BilledGraph, Prices)}",
     };
 
     public string RenderDiff()
@@ -99,16 +99,17 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         if (Diff.IsEmpty) return NoChange;
         var text = new StringBuilder($"{Diff.Added.Count} to add, {Diff.Changed.Count} to change, {Diff.Removed.Count} to remove.\n");
         var added = InOrder(Diff.Added);
-        var shown = AdditionsListed(added);
-        foreach (var resource in added.Take(shown)) text.Append($"  + {Name(resource)}\n");
-        if (added.Count > shown) text.Append($"  + … and {added.Count - shown} more: {Kinds(added.Skip(shown))}\n");
+        var listedCount = CountAdditionsToList(added);
+        foreach (var resource in added.Take(listedCount)) text.Append($"  + {Name(resource)}\n");
+        if (added.Count > listedCount)
+            text.Append($"  + … and {added.Count - listedCount} more: {SummarizeKinds(added.Skip(listedCount))}\n");
 
         var inputs = Diff.Changed.ToDictionary(change => change.Key.Urn, change => Words.List(change.Value));
         var changed = InOrder(Diff.Changed.Select(change => change.Key));
 
         // Summarize tag-only changes, because a single new tag changes nearly every resource.
         var retagged = Diff.Changed.Where(change => change.Value.All(IsTags)).Select(change => change.Key).ToHashSet();
-        if (retagged.Count <= MostRetaggedListed) retagged.Clear();
+        if (retagged.Count <= MaxRetaggedListed) retagged.Clear();
         foreach (var resource in changed.Except(retagged)) text.Append($"  ~ {Name(resource)}: {inputs[resource.Urn]}\n");
         if (retagged.Count > 0) text.Append($"  ~ only the tags of {Words.Count(retagged.Count, "resource")}{TagChange()}\n");
         foreach (var resource in InOrder(Diff.Removed)) text.Append($"  - {Name(resource)}\n");
@@ -128,13 +129,13 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     }
 
     /// <summary>Returns how many added resources to list. A truncated list omits the alarms, because each slot has ten.</summary>
-    private static int AdditionsListed(List<GraphResource> added)
+    private static int CountAdditionsToList(List<GraphResource> added)
     {
-        if (added.Count <= MostAdditionsListed) return added.Count;
+        if (added.Count <= MaxAdditionsListed) return added.Count;
 
         var vital = added.Count(resource => PlanTree.IsVital(resource.Type));
         var withoutAlarms = added.Count(resource => resource.Type != PlanTree.Alarm);
-        return Math.Max(vital, Math.Min(withoutAlarms, MostAdditionsListed));
+        return Math.Max(vital, Math.Min(withoutAlarms, MaxAdditionsListed));
     }
 
     private static string Name(GraphResource resource) => $"{PlanTree.Kind(resource.Type)} {resource.Name}";
@@ -142,11 +143,11 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     private static List<GraphResource> InOrder(IEnumerable<GraphResource> resources) =>
         [.. resources.OrderBy(resource => PlanTree.Rank(resource.Type)).ThenBy(Name, StringComparer.Ordinal)];
 
-    private static string Kinds(IEnumerable<GraphResource> resources)
+    private static string SummarizeKinds(IEnumerable<GraphResource> resources)
     {
-        const int shown = 3;
+        const int listedCount = 3;
         var kinds = resources.CountBy(resource => PlanTree.Kind(resource.Type)).OrderByDescending(kind => kind.Value).ToList();
-        var most = Words.List(kinds.Take(shown).Select(kind => $"{kind.Key} × {kind.Value}"));
-        return kinds.Count > shown ? $"{most} and others" : most;
+        var commonestKinds = Words.List(kinds.Take(listedCount).Select(kind => $"{kind.Key} × {kind.Value}"));
+        return kinds.Count > listedCount ? $"{commonestKinds} and others" : commonestKinds;
     }
 }

@@ -26,7 +26,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
 
         var resources = saved.Graph.Resources.ToList();
         var pending = new List<PendingOperation>();
-        foreach (var (operation, succeeded) in File.ReadLines(_journalPath).Select(ParseEntry).OfType<Line>())
+        foreach (var (operation, succeeded) in File.ReadLines(_journalPath).Select(ParseEntry).OfType<JournalLine>())
         {
             var urn = operation.Resource.Urn;
             if (succeeded is null) pending.Add(operation);
@@ -65,8 +65,10 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
                 $"locked by 1 lock(s): {File.ReadAllText(_lockPath)}",
                 ShellCommand.Of($"rm {Path.GetRelativePath(settings.Root, _lockPath)}").ToString());
 
-        var own = StackLock.OfThisProcess(clock.Now);
-        File.WriteAllText($"{_lockPath}.new", $"created by {own.User}@{own.Host} (pid {own.Pid}) at {clock.Now.UtcDateTime:s}Z");
+        var ownLock = StackLock.OfThisProcess(clock.Now);
+        File.WriteAllText(
+            $"{_lockPath}.new",
+            $"created by {ownLock.User}@{ownLock.Host} (pid {ownLock.Pid}) at {clock.Now.UtcDateTime:s}Z");
         File.Move($"{_lockPath}.new", _lockPath);
         try
         {
@@ -111,13 +113,13 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     }
 
     // Start each journal entry with a line break. If a killed run wrote only half an entry, the next entry still gets its own line.
-    private static string FormatEntry(Line line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";
+    private static string FormatEntry(JournalLine line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";
 
-    private static Line? ParseEntry(string text)
+    private static JournalLine? ParseEntry(string text)
     {
         try
         {
-            return text.Length == 0 ? null : JsonSerializer.Deserialize<Line>(text, JsonFormats.Strict);
+            return text.Length == 0 ? null : JsonSerializer.Deserialize<JournalLine>(text, JsonFormats.Strict);
         }
         catch (JsonException)
         {
@@ -125,5 +127,5 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
         }
     }
 
-    private sealed record Line(PendingOperation Operation, bool? Succeeded);
+    private sealed record JournalLine(PendingOperation Operation, bool? Succeeded);
 }

@@ -17,7 +17,7 @@ internal static class EmbeddedDrift
         if (JsonElement.DeepEquals(saved.Inputs, live.Inputs)) return live.Inputs;
 
         var inputs = JsonObject.Create(live.Inputs)!;
-        foreach (var name in saved.IgnoreChanges ?? []) Copy(name, saved, inputs);
+        foreach (var name in saved.IgnoreChanges ?? []) CopyInput(name, saved, inputs);
 
         var ignored = StackTags.KeysIn(live.Inputs).Where(key => ignoredTags.Exists(pattern => TagRules.Covers(pattern, key)));
         StackTags.Remove(inputs, ignored);
@@ -27,16 +27,20 @@ internal static class EmbeddedDrift
     /// <summary>
     /// Returns a resource as the state has it after a read. Tags of others go only into its outputs, unless this is an import's first read.
     /// </summary>
-    public static GraphResource WithRefreshedValues(GraphResource saved, JsonElement seen)
+    public static GraphResource WithRefreshedValues(GraphResource saved, JsonElement refreshedValues)
     {
-        if (saved is { IsAdopted: true, Outputs: null }) return saved with { Inputs = seen, Outputs = seen };
+        if (saved is { IsAdopted: true, Outputs: null }) return saved with { Inputs = refreshedValues, Outputs = refreshedValues };
 
-        var foreignKeys = StackTags.KeysIn(seen).Except(StackTags.KeysIn(saved.Inputs)).ToList();
-        return saved with { Inputs = WithoutTags(seen, foreignKeys), Outputs = foreignKeys is [] && !saved.IsAdopted ? null : seen };
+        var foreignKeys = StackTags.KeysIn(refreshedValues).Except(StackTags.KeysIn(saved.Inputs)).ToList();
+        return saved with
+        {
+            Inputs = WithoutTags(refreshedValues, foreignKeys),
+            Outputs = foreignKeys is [] && !saved.IsAdopted ? null : refreshedValues
+        };
     }
 
     /// <summary>Returns a resource with the values that the provider compares with the program, which are its outputs.</summary>
-    public static GraphResource AsCompared(GraphResource saved) =>
+    public static GraphResource WithOutputsAsInputs(GraphResource saved) =>
         saved.Outputs is { } outputs ? saved with { Inputs = outputs, Outputs = null } : saved;
 
     public static JsonElement WithoutTags(JsonElement values, IReadOnlyList<string> keys)
@@ -54,7 +58,7 @@ internal static class EmbeddedDrift
     public static GraphResource AsUpdated(GraphResource saved, GraphResource live, GraphResource wanted)
     {
         var inputs = JsonObject.Create(wanted.Inputs)!;
-        foreach (var name in (wanted.IgnoreChanges ?? []).Where(HasDrifted)) Copy(name, live, inputs);
+        foreach (var name in (wanted.IgnoreChanges ?? []).Where(HasDrifted)) CopyInput(name, live, inputs);
 
         var declared = StackTags.KeysIn(saved.Inputs).Concat(StackTags.KeysIn(wanted.Inputs));
         foreach (var key in StackTags.KeysIn(live.Inputs).Except(declared))
@@ -70,7 +74,7 @@ internal static class EmbeddedDrift
             saved.Input(name) is { } before && live.Input(name) is { } liveValue && !JsonElement.DeepEquals(before, liveValue);
     }
 
-    private static void Copy(string name, GraphResource from, JsonObject to)
+    private static void CopyInput(string name, GraphResource from, JsonObject to)
     {
         if (from.Input(name) is { } value) to[name] = JsonSerializer.SerializeToNode(value);
     }

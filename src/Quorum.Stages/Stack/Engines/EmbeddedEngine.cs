@@ -47,14 +47,16 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
         var saved = AppliedGraph.Read(settings);
         var stateGraph = (await ReadAsync(cancellation)).Graph;
         var drift = GraphDiff.Between(stateGraph, before.Graph);
-        var redeclared = GraphDiff.Between(stateGraph, wanted.Graph).Changed.ToDictionary(change => change.Key.Urn, change => change.Value);
-        var driftToRevert = drift.Changed.Where(change => !change.Value.Intersect(redeclared.GetValueOrDefault(change.Key.Urn, [])).Any());
+        var programChanges = GraphDiff.Between(stateGraph, wanted.Graph).Changed
+            .ToDictionary(change => change.Key.Urn, change => change.Value);
+        var driftToRevert = drift.Changed
+            .Where(change => !change.Value.Intersect(programChanges.GetValueOrDefault(change.Key.Urn, [])).Any());
         return new EmbeddedSteps(before.Graph, wanted.Graph).Plan() with
         {
             ChangesState = saved?.Json != wanted.Saved.Json,
             MissingResources = drift.Removed,
             Drifted = [.. driftToRevert.Select(change => change.Key.Urn)],
-            Redeclared = [.. redeclared.Keys],
+            ChangedInProgram = [.. programChanges.Keys],
         };
     }
 
@@ -63,10 +65,10 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
         var wanted = await DesiredGraphAsync();
         var before = await SaveRefreshAsync(await CurrentStateAsync(refresh: false, cancellation), refresh ? null : []);
         var operations = new EmbeddedSteps(before.Graph, wanted.Graph).Operations(resource => EntryOf(resource)?.AwsId);
-        var withOutputs = await ApplyStepsAsync(before, operations, cancellation);
+        var createdWithOutputs = await ApplyStepsAsync(before, operations, cancellation);
 
-        var resources = wanted.Graph.Resources.Select(resource => withOutputs.GetValueOrDefault(resource.Urn, resource));
-        if (withOutputs.Count == 0) await _backend.SaveAsync(wanted.Saved, before.Pending);
+        var resources = wanted.Graph.Resources.Select(resource => createdWithOutputs.GetValueOrDefault(resource.Urn, resource));
+        if (createdWithOutputs.Count == 0) await _backend.SaveAsync(wanted.Saved, before.Pending);
         else await _backend.SaveAsync(new(wanted.Graph with { Resources = [.. resources] }, before.Pending));
     });
 
@@ -138,7 +140,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
 
         var identity = GraphIdentity.Of(_config!, settings.Profile);
         var saved = AppliedGraph.Read(settings);
-        var wanted = saved?.Identity == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
+        var wanted = saved?.ProgramHash == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
 
         // The Pulumi program's output is cached under a hash of its code and settings. A stack update normally saves that hash, but no
         // update runs if changed code gives the same output. Save the hash here, or every later command would miss the cache.
@@ -200,13 +202,14 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
         if (resource.IsSuperseded) return resource;
 
         var declared = _desiredGraph?.Graph.ByUrn(resource.Urn) ?? resource;
-        var seen = EmbeddedDrift.RefreshedInputs(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
+        var refreshedValues = EmbeddedDrift.RefreshedInputs(
+            resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
         resource = resource with { Id = found.Resource.Id };
-        if (found.IsIntact) return EmbeddedDrift.WithRefreshedValues(resource, seen);
+        if (found.IsIntact) return EmbeddedDrift.WithRefreshedValues(resource, refreshedValues);
 
         // The embedded AWS reports this resource as damaged. Add a dummy input, so that the next stack update sees a difference and applies
         // the resource again.
-        var inputs = JsonObject.Create(seen)!;
+        var inputs = JsonObject.Create(refreshedValues)!;
         inputs["drift"] = true;
         return EmbeddedDrift.WithRefreshedValues(resource, JsonSerializer.SerializeToElement(inputs));
     }
@@ -216,10 +219,13 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
 
     private PendingOperation WithForeignChanges(PendingOperation operation, StackState before)
     {
-        var known = operation.Kind == Updating ? before.Graph.ByUrn(operation.Resource.Urn) : null;
-        if (known is null || EntryOf(known) is not { } found) return operation;
+        var savedResource = operation.Kind == Updating ? before.Graph.ByUrn(operation.Resource.Urn) : null;
+        if (savedResource is null || EntryOf(savedResource) is not { } found) return operation;
 
-        return operation with { Resource = EmbeddedDrift.AsUpdated(EmbeddedDrift.AsCompared(known), found.Resource, operation.Resource) };
+        return operation with
+        {
+            Resource = EmbeddedDrift.AsUpdated(EmbeddedDrift.WithOutputsAsInputs(savedResource), found.Resource, operation.Resource)
+        };
     }
 
     private static GraphResource RequireInState(StackState state, string urn) =>
@@ -229,7 +235,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
     private async Task<Dictionary<string, GraphResource>> ApplyStepsAsync(
         StackState before, List<PendingOperation> operations, CancellationToken cancellation)
     {
-        var withOutputs = new Dictionary<string, GraphResource>();
+        var createdWithOutputs = new Dictionary<string, GraphResource>();
         foreach (var operation in operations)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -237,7 +243,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
             try
             {
                 var appliedResource = await SendAsync(operation, before);
-                if (operation.Kind == Creating && appliedResource.Outputs is not null) withOutputs[appliedResource.Urn] = appliedResource;
+                if (operation.Kind == Creating && appliedResource.Outputs is not null)
+                    createdWithOutputs[appliedResource.Urn] = appliedResource;
                 _backend.AppendToJournal(operation with { Resource = appliedResource }, succeeded: true);
             }
             catch (RefusedCallException refused)
@@ -251,7 +258,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
             }
         }
 
-        return withOutputs;
+        return createdWithOutputs;
     }
 
     /// <returns>The resource as the state has it after the call.</returns>
@@ -263,7 +270,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
         var result = await account.CallAsync(WithForeignChanges(operation, before));
         if (result.Outputs is not { } outputs) return resource;
 
-        var seen = EmbeddedDrift.RefreshedInputs(resource, resource with { Inputs = outputs }, [.. _config!.IgnoreTags]);
-        return EmbeddedDrift.WithRefreshedValues(resource, seen);
+        var refreshedValues = EmbeddedDrift.RefreshedInputs(resource, resource with { Inputs = outputs }, [.. _config!.IgnoreTags]);
+        return EmbeddedDrift.WithRefreshedValues(resource, refreshedValues);
     }
 }

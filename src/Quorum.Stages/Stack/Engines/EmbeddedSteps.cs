@@ -16,7 +16,7 @@ internal sealed class EmbeddedSteps(ResourceGraph state, ResourceGraph wanted)
     private static readonly string[] DeleteBeforeReplaceTypes = [AwsTypes.Role, AwsTypes.Balancer, "aws:kms/alias:Alias"];
 
     private readonly ResourceGraph _existing =
-        state with { Resources = [.. state.Current.Where(each => !each.IsPendingReplacement).Select(EmbeddedDrift.AsCompared)] };
+        state with { Resources = [.. state.Current.Where(each => !each.IsPendingReplacement).Select(EmbeddedDrift.WithOutputsAsInputs)] };
 
     /// <summary>Returns the deletions of all resources except the given ones. Dependents come first.</summary>
     public static List<PendingOperation> Deletions(ResourceGraph state, IEnumerable<string> keptUrns)

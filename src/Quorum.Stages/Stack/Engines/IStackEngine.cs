@@ -98,7 +98,7 @@ internal sealed record StackPlan(
     public IReadOnlyList<string> Drifted { get; init; } = [];
 
     /// <summary>The URNs of the resources whose inputs in the program differ from those in the saved state.</summary>
-    public IReadOnlyList<string> Redeclared { get; init; } = [];
+    public IReadOnlyList<string> ChangedInProgram { get; init; } = [];
 
     /// <summary>Warnings about the account that do not block the update.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -172,7 +172,7 @@ internal sealed record StackPlan(
     public static StackPlan Between(ResourceGraph? before, ResourceGraph after)
     {
         var diff = GraphDiff.Between(before, after);
-        var changedByIsReplaced = diff.Changed.ToLookup(change => Replacements.AreForced(change.Key, change.Value), change => change.Key);
+        var changedByIsReplaced = diff.Changed.ToLookup(change => Replacements.IsForcedBy(change.Key, change.Value), change => change.Key);
         PlannedStep[] steps =
         [
             .. StepsOf(diff.Added, OperationType.Create),

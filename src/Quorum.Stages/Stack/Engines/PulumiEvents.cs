@@ -16,7 +16,7 @@ internal sealed class PulumiEvents
     private readonly ConcurrentDictionary<string, Drift> _driftByUrn = [];
     private readonly ConcurrentQueue<(string, string)> _removedTags = [];
     private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _missing = [];
-    private volatile bool _changesOutputs, _changesEntries;
+    private volatile bool _changesOutputs, _changesStateEntries;
     private volatile int _unchangedCount;
 
     /// <summary>The last error of each resource. Earlier errors are omitted because a provider may report the same error twice.</summary>
@@ -31,14 +31,18 @@ internal sealed class PulumiEvents
 
     public IReadOnlyList<string> FailedUrns => [.. _errors.Select(error => error.Urn).OfType<string>()];
 
-    public StackPlan Plan => new([.. _steps], _unchangedCount, _changesOutputs || _changesEntries || !_missing.IsEmpty, [.. BlockedSteps])
+    public StackPlan Plan => new(
+        [.. _steps],
+        _unchangedCount,
+        _changesOutputs || _changesStateEntries || !_missing.IsEmpty,
+        [.. BlockedSteps])
     {
         PresentTags = [.. _currentTagKeys.Distinct()],
         RemovedTags = [.. _removedTags],
         Creates = [.. _creates],
         MissingResources = [.. _missing],
         Drifted = [.. _driftByUrn.Keys],
-        Redeclared = [.. _urnsWithChangedInputs],
+        ChangedInProgram = [.. _urnsWithChangedInputs],
     };
 
     private IEnumerable<PlannedStep> BlockedSteps =>
@@ -46,12 +50,12 @@ internal sealed class PulumiEvents
         where !string.IsNullOrEmpty(error.Urn)
         select new PlannedStep(error.Urn!, error.Urn!.Split("::")[^2].Split('$')[^1], OperationType.Delete);
 
-    public static bool Changes(OperationType operation) =>
+    public static bool IsChange(OperationType operation) =>
         operation is not (OperationType.Same or OperationType.Read or OperationType.Refresh);
 
     public void Add(EngineEvent engineEvent)
     {
-        if (engineEvent.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) AddStep(step);
+        if (engineEvent.ResourcePreEvent?.Metadata is { } step && IsChange(step.Op)) AddStep(step);
         if (engineEvent.ResourcePreEvent?.Metadata is { Op: OperationType.Create } create && CreatedBy(create) is { } wanted)
             _creates.Enqueue(wanted);
         if (CreatedBy(engineEvent.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
@@ -63,7 +67,7 @@ internal sealed class PulumiEvents
             _errors.Enqueue(error);
 
         if (engineEvent.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } finishedStep) return;
-        if (old.Protect is true != now.Protect is true) _changesEntries = true;
+        if (old.Protect is true != now.Protect is true) _changesStateEntries = true;
 
         // Pulumi sends two outputs events for the root resource, and only the last contains the new outputs.
         if (finishedStep.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
@@ -72,7 +76,7 @@ internal sealed class PulumiEvents
     private void AddStep(StepEventMetadata step)
     {
         // Providers and components do not exist in AWS, so their steps change only the state.
-        if (step.Type.Split(':')[0] is "pulumi" or "quorum") _changesEntries = true;
+        if (step.Type.Split(':')[0] is "pulumi" or "quorum") _changesStateEntries = true;
         else _steps.Enqueue(new(step.Urn, step.Type, step.Op));
 
         if (step.Op != OperationType.Update) return;

@@ -21,7 +21,7 @@ internal static class PulumiExport
     private const string CreatedField = "created";
 
     /// <summary>The provider's optional metadata on the shape of a resource's outputs. Editing the outputs makes it invalid.</summary>
-    private const string OutputShapes = "__pulumi_raw_state_delta";
+    private const string RawStateDeltaField = "__pulumi_raw_state_delta";
 
     public static StackState Read(JsonElement export)
     {
@@ -102,7 +102,8 @@ internal static class PulumiExport
         if (repair.ToProtect.Contains(UrnOf(resource))) resource["protect"] = true;
         if (repair.VerifiedImports.Contains(UrnOf(resource))) resource[CreatedField] = $"{now.UtcDateTime:s}Z";
         if (resource["inputs"] is JsonObject inputs) StackTags.Remove(inputs, repair.ForgottenTags);
-        if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, repair.ForgottenTags)) outputs.Remove(OutputShapes);
+        if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, repair.ForgottenTags))
+            outputs.Remove(RawStateDeltaField);
     }
 
     /// <summary>
@@ -139,7 +140,7 @@ internal static class PulumiExport
     {
         var urn = Text(resource, "urn") ?? "";
         var type = Text(resource, "type") ?? "";
-        var dependencies = List(ElementAt(resource, "dependencies")).Select(each => $"{each}").ToList();
+        var dependencies = ArrayItems(ElementAt(resource, "dependencies")).Select(each => $"{each}").ToList();
 
         // Two kinds of entries are not AWS resources that the stack owns: Pulumi providers, and external resources that are only read.
         var isOwned = IsTrue("custom") && !IsTrue("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
@@ -155,9 +156,9 @@ internal static class PulumiExport
         bool IsTrue(string name) => ElementAt(resource, name).ValueKind == JsonValueKind.True;
     }
 
-    private static JsonElement[] List(JsonElement list) => list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
+    private static JsonElement[] ArrayItems(JsonElement list) => list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
 
-    public static JsonElement[] DeploymentItems(JsonElement export, string name) => List(ElementAt(export, "deployment", name));
+    public static JsonElement[] DeploymentItems(JsonElement export, string name) => ArrayItems(ElementAt(export, "deployment", name));
 
     public static string? Text(JsonElement value, params ReadOnlySpan<string> path) =>
         ElementAt(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;

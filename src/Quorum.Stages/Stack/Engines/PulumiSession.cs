@@ -20,7 +20,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
     public async Task<WorkspaceStack?> OpenAsync(bool create, CancellationToken cancellation)
     {
         PulumiCommandCheck.ThrowIfMissing(Environment.GetEnvironmentVariable("PATH"));
-        CheckSecrets(Environment.GetEnvironmentVariable);
+        RequirePassphraseIfNeeded(Environment.GetEnvironmentVariable);
         var args = new LocalProgramArgs(settings.Profile, Path.Combine(settings.Root, "infra"))
         {
             SecretsProvider = settings.Infra.SecretsProvider is { Length: > 0 } provider ? provider : null,
@@ -71,7 +71,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
             // Omit the original exception: it quotes standard output, which may contain a part of the export and its secrets.
             throw new StackException(
                 $"Pulumi could not read the stack {settings.Profile}: {ErrorOutput(failed)}",
-                $"to see the error in more detail, run {ByHand("stack")}");
+                $"to see the error in more detail, run {ManualCommand("stack")}");
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
     public StackException Explain(string verb, CommandException failed, IReadOnlyList<string>? causes = null)
     {
         if (failed is ConcurrentUpdateException)
-            return new StackLockedException(settings.Profile, failed.Message, ByHand("cancel", "--yes").ToString());
+            return new StackLockedException(settings.Profile, failed.Message, ManualCommand("cancel", "--yes").ToString());
 
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
@@ -121,17 +121,17 @@ internal sealed class PulumiSession(QuorumSettings settings)
         failed.Message.Split("\nstderr:") is [_, .., var errors] && errors.Trim() is [_, ..] text ? text : "the CLI reported no reason";
 
     // Without PULUMI_BACKEND_URL, the CLI would use the backend that the user last logged in to.
-    private ShellCommand ByHand(string verb, params string[] options) =>
+    private ShellCommand ManualCommand(string verb, params string[] options) =>
         new(["pulumi", verb, "--stack", settings.Profile, .. options, "--cwd", "infra"])
         {
             Variables = settings.Infra.StateBackend is { Length: > 0 } url ? [("PULUMI_BACKEND_URL", url)] : [],
         };
 
-    private void CheckSecrets(Func<string, string?> environment)
+    private void RequirePassphraseIfNeeded(Func<string, string?> readVariable)
     {
         var passphrase = settings.Infra.SecretsProvider is "" or "passphrase";
         // Pulumi Cloud manages the encryption key itself. A self-managed backend requires the passphrase to be set, even if it is empty.
-        if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => environment(name) is null))
+        if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => readVariable(name) is null))
             throw new StageException(
                 $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt the stack's secrets.",
                 StackException.MissingPassphraseRemedy);

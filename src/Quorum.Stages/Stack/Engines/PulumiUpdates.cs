@@ -51,9 +51,9 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
 
     private void Report(EngineEvent engineEvent)
     {
-        if (engineEvent.ResourcePreEvent?.Metadata is { } startedStep && PulumiEvents.Changes(startedStep.Op))
+        if (engineEvent.ResourcePreEvent?.Metadata is { } startedStep && PulumiEvents.IsChange(startedStep.Op))
             progress.Report(new(Name(startedStep), VerbOf(startedStep.Op)));
-        else if (engineEvent.ResourceOutputsEvent?.Metadata is { } finishedStep && PulumiEvents.Changes(finishedStep.Op))
+        else if (engineEvent.ResourceOutputsEvent?.Metadata is { } finishedStep && PulumiEvents.IsChange(finishedStep.Op))
             progress.Report(new(Name(finishedStep), "done", 1));
         else if (engineEvent.ResourceOperationFailedEvent?.Metadata is { } failed)
             progress.Report(new(Name(failed), "failed"));

@@ -30,11 +30,13 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     public static void Write(JsonObject outputs, RepairNote? note)
     {
         if (note is null) outputs.Remove(Output);
-        else outputs[Output] = JsonSerializer.Serialize(note with { Creates = [.. note.Creates.Select(NoSecrets)] }, JsonFormats.Strict);
+        else
+            outputs[Output] = JsonSerializer.Serialize(
+                note with { Creates = [.. note.Creates.Select(WithoutSecrets)] }, JsonFormats.Strict);
     }
 
     // Remove the resource's secret inputs before it is saved in an unencrypted stack output. They are not needed to find it in AWS.
-    private static GraphResource NoSecrets(GraphResource resource)
+    private static GraphResource WithoutSecrets(GraphResource resource)
     {
         JsonProperty[] inputs = resource.Inputs.ValueKind == JsonValueKind.Object ? [.. resource.Inputs.EnumerateObject()] : [];
         var plain = inputs.Where(input => !input.Value.GetRawText().Contains(SecretSignatureKey, StringComparison.Ordinal));

@@ -28,7 +28,7 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
 
     /// <summary>Matches the action in AWS's usual message for a denied call.</summary>
     [GeneratedRegex(@"(?<=not authorized to perform: )[\w-]+:\w+")]
-    private static partial Regex DeniedAction { get; }
+    private static partial Regex DeniedActionPattern { get; }
 
     /// <param name="summary">The failure, as a sentence without a full stop.</param>
     /// <param name="outputHint">A line that points to the complete output.</param>
@@ -50,7 +50,7 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
             return $"let Pulumi download its provider through HTTPS_PROXY, or install it from a file: {Advice.Docs("image")}";
         if (Mentions("passphrase must be set")) return MissingPassphraseRemedy;
 
-        var denied = causes.SelectMany(cause => DeniedAction.Matches(cause)).Select(action => action.Value).Distinct().ToList();
+        var denied = causes.SelectMany(cause => DeniedActionPattern.Matches(cause)).Select(action => action.Value).Distinct().ToList();
         if (denied.Count > 0) return $"ask the account's administrator to allow {Words.List(denied)}, then resume with {Advice.Rerun}";
 
         return $"fix the cause, then resume with {Advice.Rerun}";

@@ -11,7 +11,7 @@ internal sealed record LookupResult(IReadOnlyList<string> Ids, string? WhyNotAdo
     public static LookupResult Unknown { get; } = new([], "Quorum cannot look it up");
 
     /// <summary>True if the resource's inputs, such as its name, determine its id. AWS can then have at most one such resource.</summary>
-    public bool IsAName { get; init; }
+    public bool IsIdDerivedFromInputs { get; init; }
 }
 
 internal delegate Task<LookupResult> Finder(Lookup lookup, GraphResource resource);

@@ -33,7 +33,7 @@ internal sealed class Lookup(
     public LookupResult FindByName(string pattern, GraphResource resource)
     {
         var parts = pattern.Split('{', '}').Select((part, position) => int.IsOddInteger(position) ? ValueOf(part) : part).ToList();
-        return parts.Contains(null) ? LookupResult.Unknown : new([string.Concat(parts)]) { IsAName = true };
+        return parts.Contains(null) ? LookupResult.Unknown : new([string.Concat(parts)]) { IsIdDerivedFromInputs = true };
 
         string? ValueOf(string name) => name switch
         {
@@ -82,7 +82,10 @@ internal sealed class Lookup(
         var associations = tables.SelectMany(each => Find(each, "associationSet")?.Elements() ?? []);
 
         // The provider imports an association as "subnet/table" instead of by id, and fails if the association does not exist.
-        return new(associations.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
+        return new(associations.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : [])
+        {
+            IsIdDerivedFromInputs = true
+        };
     }
 
     public async Task<LookupResult> FindRuleAsync(GraphResource rule, bool isEgress)

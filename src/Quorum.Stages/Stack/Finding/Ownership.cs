@@ -19,19 +19,22 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
     {
         var ownership = new Ownership(state.Graph, cluster);
         var foundByName = state.Graph.Resources.Where(resource => resource.IsAdopted && Finders.ByName.ContainsKey(resource.Type));
-        return [.. foundByName.Where(each => !ownership.IsProved(declared.ByUrn(each.Urn) ?? each, state.RefreshedResource(each.Urn)!))];
+        return
+        [
+            .. foundByName.Where(each => !ownership.BelongsToCluster(declared.ByUrn(each.Urn) ?? each, state.RefreshedResource(each.Urn)!))
+        ];
     }
 
     /// <summary>
     /// Returns the imported resources that still need a refresh: those never read from AWS, and those not yet confirmed to belong to this
     /// cluster.
     /// </summary>
-    public static IEnumerable<GraphResource> UnsettledIn(StackState state, string cluster) =>
+    public static IEnumerable<GraphResource> ImportsNeedingRefresh(StackState state, string cluster) =>
         state.UnreadImports.UnionBy(UnverifiedImports(state, state.Graph, cluster), resource => resource.Urn);
 
     /// <param name="declared">The resource as declared by the Pulumi program.</param>
     /// <param name="found">The resource as it exists in the account.</param>
-    public bool IsProved(GraphResource declared, GraphResource found)
+    public bool BelongsToCluster(GraphResource declared, GraphResource found)
     {
         if (found.Tag(TaggedInstances.ClusterTag) is { } owner) return owner == cluster;
         if (declared.Tag(TaggedInstances.ClusterTag) is not null) return false;

@@ -12,15 +12,15 @@ namespace Quorum.Stack.Graph;
 /// The Pulumi resources that were last applied to the embedded AWS, as JSON. The file is stored beside the embedded AWS's state, so that
 /// both are deleted together.
 /// </summary>
-/// <param name="Identity">The hash of the Pulumi program and its configuration, or null if unknown.</param>
-internal sealed record AppliedGraph(string Json, string? Identity)
+/// <param name="ProgramHash">The hash of the Pulumi program and its configuration, or null if unknown.</param>
+internal sealed record AppliedGraph(string Json, string? ProgramHash)
 {
     private const string FileName = "applied-graph.json", IdentityFileName = "applied-graph.identity";
 
     /// <summary>Caches the parsed content of applied-graph.json until the file changes, because a run reads it many times.</summary>
-    private static Content? _last;
+    private static Content? _cachedContent;
 
-    public ResourceGraph Graph => _last is { } last && last.Json == Json ? last.Graph : ResourceGraph.Parse(Json);
+    public ResourceGraph Graph => _cachedContent is { } last && last.Json == Json ? last.Graph : ResourceGraph.Parse(Json);
 
     /// <summary>Reads the resources that were last applied to the embedded AWS. Returns null before the first stack update.</summary>
     public static AppliedGraph? Read(QuorumSettings settings)
@@ -28,13 +28,13 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         var file = Path.Combine(settings.LocalFolder, FileName);
         if (!File.Exists(file)) return null;
         var content = ContentOf(file);
-        var known = Path.Combine(settings.LocalFolder, IdentityFileName);
+        var identityFile = Path.Combine(settings.LocalFolder, IdentityFileName);
         // Ignore applied-graph.identity unless its checksum matches applied-graph.json. The JSON file may have been edited manually, or a
         // run may have been killed between writing the two files.
         return new(
             content.Json,
-            File.Exists(known)
-            && File.ReadAllText(known).Split('\n') is [var identity, var digest, ..]
+            File.Exists(identityFile)
+            && File.ReadAllText(identityFile).Split('\n') is [var identity, var digest, ..]
             && digest == content.Digest
                 ? identity
                 : null);
@@ -52,7 +52,8 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         {
             return ContentOf(file).Cluster;
         }
-        catch (Exception unread) when (unread is JsonException or InvalidOperationException or IOException or UnauthorizedAccessException)
+        catch (Exception readError)
+            when (readError is JsonException or InvalidOperationException or IOException or UnauthorizedAccessException)
         {
             return null;
         }
@@ -62,7 +63,7 @@ internal sealed record AppliedGraph(string Json, string? Identity)
     {
         Directory.CreateDirectory(settings.LocalFolder);
         Write(FileName, graph.Json);
-        Write(IdentityFileName, $"{graph.Identity}\n{DigestOf(graph.Json)}\n");
+        Write(IdentityFileName, $"{graph.ProgramHash}\n{DigestOf(graph.Json)}\n");
 
         // Written under another name and then renamed, so that a killed run never leaves half a file.
         void Write(string name, string text)
@@ -83,9 +84,9 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         using var buffer = MemoryPool<byte>.Shared.Rent(length);
         var bytes = buffer.Memory.Span[..length];
         stream.ReadExactly(bytes);
-        if (_last is { } last && last.Is(bytes)) return last;
+        if (_cachedContent is { } last && last.HasBytes(bytes)) return last;
 
-        return _last = new(bytes.ToArray());
+        return _cachedContent = new(bytes.ToArray());
     }
 
     private sealed class Content(byte[] bytes)
@@ -103,6 +104,6 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         // A stack whose first update has failed has no outputs.
         private static string? NameIn(JsonNode? graph) => (string?)(graph?["outputs"]?["clusterName"] ?? graph?["config"]?["clusterName"]);
 
-        public bool Is(ReadOnlySpan<byte> other) => bytes.AsSpan().SequenceEqual(other);
+        public bool HasBytes(ReadOnlySpan<byte> other) => bytes.AsSpan().SequenceEqual(other);
     }
 }

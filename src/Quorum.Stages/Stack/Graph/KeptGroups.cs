@@ -22,7 +22,7 @@ internal static class KeptGroups
         var groups = await AwsFailures.Explain(
             "The slots' Auto Scaling groups could not be read", "autoscaling:DescribeAutoScalingGroups",
             () => new SlotGroups(http).ReadAsync(settings.ClusterName, cancellation));
-        return Add(settings, stack, groups);
+        return WithGroupSettings(settings, stack, groups);
     }
 
     /// <summary>Reads the Auto Scaling groups from the Pulumi state, for a preview that does not query AWS.</summary>
@@ -32,10 +32,11 @@ internal static class KeptGroups
             from resource in stack.OfType(AwsTypes.Group)
             let slot = resource.Tag(TaggedInstances.SlotTag)
             where slot is not null
-            let share = resource.Number("mixedInstancesPolicy", "instancesDistribution", "onDemandPercentageAboveBaseCapacity")
+            let onDemandPercentage = resource.Number("mixedInstancesPolicy", "instancesDistribution", "onDemandPercentageAboveBaseCapacity")
             let isMixed = resource.Input("mixedInstancesPolicy", "instancesDistribution") is not null
-            select new SlotGroup(slot, resource.Name, isMixed && share is null or 0, true, [.. resource.Texts("targetGroupArns")]);
-        return Add(settings, stack, groups);
+            select new SlotGroup(
+                slot, resource.Name, isMixed && onDemandPercentage is null or 0, true, [.. resource.Texts("targetGroupArns")]);
+        return WithGroupSettings(settings, stack, groups);
     }
 
     /// <summary>Returns true if the ARN identifies the target group of the stack's load balancer.</summary>
@@ -43,7 +44,7 @@ internal static class KeptGroups
 
     private static bool HasName(string arn, string? name) => arn.Contains($":targetgroup/{name}/", StringComparison.Ordinal);
 
-    private static QuorumSettings Add(QuorumSettings settings, ResourceGraph stack, IEnumerable<SlotGroup> slotGroups)
+    private static QuorumSettings WithGroupSettings(QuorumSettings settings, ResourceGraph stack, IEnumerable<SlotGroup> slotGroups)
     {
         var groups = slotGroups.OrderBy(group => group.Slot, StringComparer.Ordinal).ToList();
         var spotSlots = groups.Where(group => group is { LaunchesSpot: true, HasInstance: true }).Select(group => group.Slot).ToArray();

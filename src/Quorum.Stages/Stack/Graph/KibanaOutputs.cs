@@ -32,7 +32,7 @@ internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGro
         && (TeamsTargetGroup ?? "") == wanted.KibanaTargetGroup
         && (TargetGroup is null) == (wanted.KibanaCertificate == "");
 
-    public bool LosesAddressBy(InfraConfig wanted) =>
+    public bool WouldLoseAddressWith(InfraConfig wanted) =>
         (TargetGroup is not null && wanted.KibanaCertificate == "")
         || (TeamsTargetGroup is not null && wanted.KibanaTargetGroup != TeamsTargetGroup);
 }

@@ -11,7 +11,7 @@ internal static partial class PolicySizes
     /// <summary>The length of a KMS key id (a UUID), which is the longest id that a policy can refer to.</summary>
     private const int MaxIdLength = 36;
 
-    private static readonly Kind[] Kinds =
+    private static readonly PolicyKind[] Kinds =
     [
         new("aws:iam/policy:Policy", "policy", 6144, "a managed policy"),
         new(InlinePolicy, "policy", 10_240, "the inline policies of one role"),
@@ -56,15 +56,15 @@ internal static partial class PolicySizes
     private static int Length(string policy, Dictionary<string, int> realIdLengths)
     {
         var textLength = policy.Count(character => !char.IsWhiteSpace(character));
-        var extraIdLength = Word.Matches(policy)
+        var extraIdLength = WordPattern.Matches(policy)
             .Sum(word => realIdLengths.GetValueOrDefault(word.Value, word.Length) - word.Length);
         return textLength + extraIdLength;
     }
 
     [GeneratedRegex(@"[\w-]+")]
-    private static partial Regex Word { get; }
+    private static partial Regex WordPattern { get; }
 
     /// <param name="Input">The input that contains the policy document.</param>
     /// <param name="Limit">The maximum number of characters that AWS accepts.</param>
-    private sealed record Kind(string Type, string Input, int Limit, string Name);
+    private sealed record PolicyKind(string Type, string Input, int Limit, string Name);
 }

@@ -39,12 +39,13 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     {
         if (!stack.OfType(AwsTypes.Volume).Any()) return [];
 
-        var slots = await AwsFailures.Explain("The slots' volumes could not be read", Permission, () => SlotsWithoutAsync(cancellation));
+        var slots = await AwsFailures.Explain(
+            "The slots' volumes could not be read", Permission, () => SlotsWithoutVolumeAsync(cancellation));
         return [.. slots.Select(slot => stack.Named(DriftGuard.VolumeOf(slot))).OfType<GraphResource>()];
     }
 
     /// <summary>Returns the slots that have no new volume yet, after Quorum tagged their old volume as no longer used.</summary>
-    private async Task<List<string>> SlotsWithoutAsync(CancellationToken cancellation)
+    private async Task<List<string>> SlotsWithoutVolumeAsync(CancellationToken cancellation)
     {
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{ClusterTag}", [settings.ClusterName]), new("tag-key", [Tag])] };
         var response = await AwsFailures.Classify(Permission, () => ec2().DescribeVolumesAsync(request, cancellation), cancellation);

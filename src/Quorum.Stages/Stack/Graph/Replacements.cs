@@ -27,7 +27,7 @@ internal static class Replacements
     /// keeps the current value. The exception is an IAM path, which reverts to "/" when removed.
     /// </summary>
     /// <param name="changedInputs">The names of the inputs that differ.</param>
-    public static bool AreForced(GraphResource wanted, IEnumerable<string> changedInputs) =>
+    public static bool IsForcedBy(GraphResource wanted, IEnumerable<string> changedInputs) =>
         changedInputs.Intersect(ImmutableInputs.GetValueOrDefault(wanted.Type, []))
             .Any(input => input == "path" || wanted.Input(input) is not null);
 

@@ -25,7 +25,7 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
 
     /// <summary>Returns advice on how to drain the slot faster.</summary>
     /// <param name="rate">The node's current recovery rate in bytes per second.</param>
-    public string Advise(double seconds, long rate)
+    public string FasterDrainAdvice(double drainSeconds, long rate)
     {
         if (rate != Rate)
             return $"that is the nodes' configured limit, but these volumes normally get {Words.Size(Rate)}/s, "
@@ -33,7 +33,7 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
 
         var fastest = this with { VolumeMiB = MaxVolumeMiBPerSecond };
         return fastest.Rate > rate
-            ? $"it would take about {Words.Seconds(seconds * rate / fastest.Rate)} "
+            ? $"it would take about {Words.Seconds(drainSeconds * rate / fastest.Rate)} "
                 + $"if you first set \"volumeThroughput\": {fastest.MiB} in InfraOptions and deploy"
             : $"a faster volume would not help, because instance type {InstanceType} is limited to {fastest.MiB} MiB/s, "
                 + "and Elasticsearch leaves part of that bandwidth for clients";

@@ -11,7 +11,7 @@ namespace Quorum.Stack.Graph;
 /// </summary>
 internal static class StackSlots
 {
-    private static readonly string[] Lists = ["slots", "keptVolumes"];
+    private static readonly string[] SlotListOutputs = ["slots", "keptVolumes"];
 
     /// <returns>The stack's outputs, or null if the stack has no ECS cluster or no slots.</returns>
     public static InfraOutputs? ClusterOf(ResourceGraph stack) =>
@@ -42,7 +42,8 @@ internal static class StackSlots
         // If Pulumi failed to create a resource, the stack outputs that depend on it are missing or marked as unknown.
         var outputs = JsonObject.Create(stack.Outputs)!;
         if (outputs["slots"] is not JsonArray) return null;
-        foreach (var list in Lists) (outputs[list] as JsonArray)?.RemoveAll(slot => slot is not JsonObject || slot["volumeId"] is null);
+        foreach (var list in SlotListOutputs)
+            (outputs[list] as JsonArray)?.RemoveAll(slot => slot is not JsonObject || slot["volumeId"] is null);
 
         try
         {

@@ -7,8 +7,8 @@ using Quorum.Provisioning;
 namespace Quorum.Stack.Graph;
 
 /// <summary>A zone in which the stack has a subnet of its own.</summary>
-/// <param name="Block">The CIDR block of one of the zone's subnets.</param>
-internal sealed record StackZone(string Letter, string Block, bool HasNat)
+/// <param name="CidrBlock">The CIDR block of one of the zone's subnets.</param>
+internal sealed record StackZone(string Letter, string CidrBlock, bool HasNat)
 {
     public static IReadOnlyList<StackZone> ZonesIn(ResourceGraph stack) =>
     [
@@ -25,12 +25,12 @@ internal sealed record StackZone(string Letter, string Block, bool HasNat)
 /// </summary>
 internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone> existingZones)
 {
-    private readonly List<(StackZone Zone, int Place)> _zoneRanges =
+    private readonly List<(StackZone Zone, int RangeIndex)> _zoneRanges =
     [
         .. from zone in declared.VpcId.Length == 0 ? existingZones : []
-           from rangeIndex in Enumerable.Range(0, AddressPlan.Places)
+           from rangeIndex in Enumerable.Range(0, AddressPlan.MaxZones)
            let plan = new AddressPlan(declared.VpcCidr)
-           where zone.Block == plan.Private(rangeIndex) || zone.Block == plan.Public(rangeIndex)
+           where zone.CidrBlock == plan.Private(rangeIndex) || zone.CidrBlock == plan.Public(rangeIndex)
            select (zone, rangeIndex),
     ];
 
@@ -55,10 +55,10 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
     {
         if (Undeclared.Count > 1) return null;
 
-        var rangeIndexes = new SortedDictionary<string, int>(_zoneRanges.ToDictionary(each => each.Zone.Letter, each => each.Place));
+        var rangeIndexes = new SortedDictionary<string, int>(_zoneRanges.ToDictionary(each => each.Zone.Letter, each => each.RangeIndex));
         foreach (var (position, letter) in declared.ZoneLetters.Index())
         {
-            var freeRanges = Enumerable.Range(0, AddressPlan.Places).Prepend(position).Except(rangeIndexes.Values);
+            var freeRanges = Enumerable.Range(0, AddressPlan.MaxZones).Prepend(position).Except(rangeIndexes.Values);
             if (!rangeIndexes.ContainsKey(letter)) rangeIndexes[letter] = freeRanges.First();
         }
 

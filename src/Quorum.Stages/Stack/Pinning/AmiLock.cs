@@ -37,8 +37,8 @@ public static class AmiLock
     /// </summary>
     private static InfraConfig WithBastionOnTheSameAmi(InfraConfig infra)
     {
-        var isTheUsual = infra.BastionAmiId == "" && infra.BastionInstanceType == InfraConfig.Defaults.BastionInstanceType;
-        return isTheUsual && BastionNeedsItsOwn(infra) ? infra with { BastionInstanceType = "t4g.micro" } : infra;
+        var isDefaultBastion = infra.BastionAmiId == "" && infra.BastionInstanceType == InfraConfig.Defaults.BastionInstanceType;
+        return isDefaultBastion && BastionNeedsItsOwn(infra) ? infra with { BastionInstanceType = "t4g.micro" } : infra;
     }
 
     internal static PinnedAmi? PinFor(QuorumSettings settings)
@@ -72,10 +72,13 @@ public static class AmiLock
         LockFile.Read<Dictionary<string, PinnedAmi>>(
             root,
             FileName,
-            pins => pins.Select(pin => Lacks(pin.Value) is { } what ? $"{pin.Key} has no {what}" : null).OfType<string>().FirstOrDefault(),
+            pins => pins
+                .Select(pin => MissingFieldOf(pin.Value) is { } missingField ? $"{pin.Key} has no {missingField}" : null)
+                .OfType<string>()
+                .FirstOrDefault(),
             AmiPinner.Stage) ?? [];
 
-    private static string? Lacks(PinnedAmi? pin) =>
+    private static string? MissingFieldOf(PinnedAmi? pin) =>
         pin is null || !EcsAmi.IsId(pin.Ami ?? "") ? "AMI id"
         : pin.BastionAmi is not null && !EcsAmi.IsId(pin.BastionAmi) ? "AMI id in \"bastionAmi\""
         : string.IsNullOrWhiteSpace(pin.Region) ? "\"region\""

@@ -34,12 +34,12 @@ internal static class CoordinationChecks
             DeployClearsIt,
             (seen, _) => seen.Coordination.Judge(voting => Of(
                 [.. RemovalMarks.OwnNames(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
-                NoneOfOurs("no exclusions", voting.Exclusions)))),
+                PassMessage("no exclusions", voting.Exclusions)))),
         new("no-shutdown-records",
             DeployClearsIt,
             (seen, _) => seen.Shutdowns.Judge(records => Of(
-                [.. records.Where(IsOurs).Select(record => Marked(record, seen))],
-                NoneOfOurs("no records", records.Select(record => Marked(record, seen)))))),
+                [.. records.Where(IsOurs).Select(record => DescribeShutdown(record, seen))],
+                PassMessage("no records", records.Select(record => DescribeShutdown(record, seen)))))),
         new("no-leftover-settings",
             $"An interrupted run probably left this setting behind. To clear it, run {Advice.Deploy}; "
                 + $"if the setting remains, somebody else set it, so reset it to null with PUT /_cluster/settings",
@@ -73,17 +73,17 @@ internal static class CoordinationChecks
         if (drained.Length > 0) left.Add($"{exclude} = {drained}");
         var routing = settings.Persistent.Keys.Union(settings.Transient.Keys)
             .Where(name => name.StartsWith("cluster.routing.", StringComparison.Ordinal));
-        return Of(left, NoneOfOurs("no temporary settings", routing.Select(name => $"{name} = {settings.Given(name)}")));
+        return Of(left, PassMessage("no temporary settings", routing.Select(name => $"{name} = {settings.Given(name)}")));
     }
 
-    private static string NoneOfOurs(string none, IEnumerable<string> others) =>
-        string.Join(", ", others) is { Length: > 0 } theirs ? $"{none} from Quorum; others have set: {theirs}" : none;
+    private static string PassMessage(string noneText, IEnumerable<string> others) =>
+        string.Join(", ", others) is { Length: > 0 } theirs ? $"{noneText} from Quorum; others have set: {theirs}" : noneText;
 
     private static bool IsOurs(ShutdownRecord record) =>
         new Rollout.ShutdownRecord(record.NodeId, Rollout.ClusterSnapshot.Foreign, record.Type, record.Reason) is var seen
         && (seen.IsOurs || RemovalMarks.IsOurs(seen));
 
-    private static string Marked(ShutdownRecord record, SmokeObservation seen) =>
+    private static string DescribeShutdown(ShutdownRecord record, SmokeObservation seen) =>
         $"{NameOf(record.NodeId, seen.Nodes.Value)} is marked {record.Type} ({record.Reason})";
 
     private static Finding Voters(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<string> voters, SmokeExpectation expected)
@@ -112,16 +112,18 @@ internal static class CoordinationChecks
 
     private static Finding InitialMasters(IReadOnlyList<NodeInfo> nodes, DateTimeOffset? bootstrapped)
     {
-        var with = nodes.Where(node => node.Settings.GetValueOrDefault("cluster.initial_master_nodes") is { Length: > 0 }).ToList();
-        var first = with.Where(node => node.Started < bootstrapped).ToList();
+        var nodesWithSetting = nodes
+            .Where(node => node.Settings.GetValueOrDefault("cluster.initial_master_nodes") is { Length: > 0 })
+            .ToList();
+        var firstStartNodes = nodesWithSetting.Where(node => node.Started < bootstrapped).ToList();
         var why = bootstrapped is null
             ? "and SSM does not record that the cluster has formed"
             : "although it started after SSM recorded that the cluster has formed";
         return Of(
-            [.. with.Except(first).Select(node => $"{node.Name} has cluster.initial_master_nodes {why}")],
-            first.Count == 0
+            [.. nodesWithSetting.Except(firstStartNodes).Select(node => $"{node.Name} has cluster.initial_master_nodes {why}")],
+            firstStartNodes.Count == 0
                 ? "no node has cluster.initial_master_nodes"
                 : "no action needed: cluster.initial_master_nodes was required for the cluster's first start, "
-                    + $"and is removed from {string.Join(", ", first.Select(node => node.Name))} at the next restart");
+                    + $"and is removed from {string.Join(", ", firstStartNodes.Select(node => node.Name))} at the next restart");
     }
 }

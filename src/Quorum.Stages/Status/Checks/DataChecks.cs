@@ -14,7 +14,7 @@ internal static class DataChecks
 {
     private const string Attributes = "cluster.routing.allocation.awareness.attributes";
     private const string Forced = "cluster.routing.allocation.awareness.force.zone.values";
-    private const int ShardsShown = 5;
+    private const int MaxShardsShown = 5;
 
     public static SmokeCheck[] All =>
     [
@@ -30,14 +30,14 @@ internal static class DataChecks
             // Retry this check only for shards that have replicas, which may still be starting or relocating. Waiting cannot fix an index
             // without replicas.
             Settles = seen => seen.Shards.Value is not { } copies
-                || copies.GroupBy(copy => copy.ShardName).Any(shard => shard.Count() > 1 && Zones(shard, seen.Zones) < 2),
+                || copies.GroupBy(copy => copy.ShardName).Any(shard => shard.Count() > 1 && ZoneCount(shard, seen.Zones) < 2),
         },
         new("allocation-awareness",
             $"Every node must set {Attributes} to zone and list all zones in {Forced}. "
                 + $"Quorum sets both in the task definition. Remove any cluster setting that overrides them, then run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => seen.Settings.Judge(settings => Awareness(nodes, settings, expected)))),
         new("disk-below-low-watermark",
-            MakeRoom("VolumeSize"),
+            FreeSpaceRemedy("VolumeSize"),
             (seen, _) => seen.Stats.Judge(stats => Disk(stats, seen.Nodes.Value ?? [], seen.Settings.Value)))
         {
             Settles = seen => seen.Stats.Error is not null,
@@ -49,7 +49,7 @@ internal static class DataChecks
     {
         if (health.Status == HealthStatus.Green) return Pass($"green, {health.ActiveShards} copies active");
         if (health.Status == HealthStatus.Yellow && OnlyNewShards(copies) is [_, ..] shards)
-            return Pass($"yellow only because the copies of new shards are still being created: {Some(shards)}");
+            return Pass($"yellow only because the copies of new shards are still being created: {ShortList(shards)}");
 
         var missing = copies.Where(copy => !copy.Serves)
             .Select(copy =>
@@ -57,7 +57,7 @@ internal static class DataChecks
             .ToList();
         return Fail(
             $"{health.Status.ToString().ToLowerInvariant()}: {health.UnassignedShards} unassigned, {health.InitializingShards} "
-                + $"initializing{(missing.Count > 0 ? $": {Some(missing)}" : "")}");
+                + $"initializing{(missing.Count > 0 ? $": {ShortList(missing)}" : "")}");
     }
 
     /// <summary>
@@ -65,42 +65,43 @@ internal static class DataChecks
     /// </summary>
     public static List<string> OnlyNewShards(IEnumerable<ShardCopy> copies)
     {
-        var lacking = copies.GroupBy(copy => copy.ShardName).Where(shard => !shard.All(copy => copy.Serves)).ToList();
-        return lacking.TrueForAll(IsBeingMade) ? lacking.ConvertAll(shard => shard.Key) : [];
+        var incompleteShards = copies.GroupBy(copy => copy.ShardName).Where(shard => !shard.All(copy => copy.Serves)).ToList();
+        return incompleteShards.TrueForAll(IsBeingCreated) ? incompleteShards.ConvertAll(shard => shard.Key) : [];
     }
 
     /// <summary>Returns true if a shard lacks copies only because it is new, for example after a rollover, a shrink or a restore.</summary>
-    private static bool IsBeingMade(IEnumerable<ShardCopy> shard) =>
+    private static bool IsBeingCreated(IEnumerable<ShardCopy> shard) =>
         shard.Any(copy => copy.State == ShardState.Initializing || copy.IsQueued) && shard.All(copy => copy.Serves || copy.IsNew);
 
     private static Finding TwoZones(IReadOnlyList<ShardCopy> copies, SmokeObservation seen, SmokeExpectation expected)
     {
         var shards = copies.GroupBy(copy => copy.ShardName).ToList();
         if (shards.Count == 0) return Skip("there is no shard yet");
-        var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && seen.Mounted.Contains(shard.First().Index));
+        var mountedCount = shards.RemoveAll(shard => shard.Count() == 1 && seen.Mounted.Contains(shard.First().Index));
         var replicated = shards.Where(shard => shard.Count() > 1).Select(shard => shard.First().Index).ToHashSet();
-        var building = shards.RemoveAll(shard => shard.Count() == 1 && IlmWork.IsIntermediateIndex(shard.First().Index, replicated));
-        var accepted = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
-        var narrow = from shard in shards
-                     where Zones(shard, seen.Zones) < 2 && !IsBeingMade(shard)
+        var ilmBuildingCount = shards.RemoveAll(
+            shard => shard.Count() == 1 && IlmWork.IsIntermediateIndex(shard.First().Index, replicated));
+        var unreplicatedCount = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
+        var singleZoneShards = from shard in shards
+                     where ZoneCount(shard, seen.Zones) < 2 && !IsBeingCreated(shard)
                      let started = shard.Count(copy => copy.Serves)
                      select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
-        return narrow.ToList() is { Count: > 0 } found
-            ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Some(found)}")
+        return singleZoneShards.ToList() is { Count: > 0 } found
+            ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {ShortList(found)}")
             : Pass($"{Words.Count(shards.Count, "shard")}, each in two zones or more"
-                + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : "")
-                + (building > 0 ? $"; ILM is building {building} more from indices that have replicas" : "")
-                + (accepted > 0 ? $"; {accepted} more have no replica, which SkipRules allows" : ""));
+                + (mountedCount > 0 ? $"; {mountedCount} more mounted from snapshots" : "")
+                + (ilmBuildingCount > 0 ? $"; ILM is building {ilmBuildingCount} more from indices that have replicas" : "")
+                + (unreplicatedCount > 0 ? $"; {unreplicatedCount} more have no replica, which SkipRules allows" : ""));
     }
 
-    private static string Some(List<string> all) =>
-        string.Join(", ", all.Take(ShardsShown)) + (all.Count > ShardsShown ? $" and {all.Count - ShardsShown} more" : "");
+    private static string ShortList(List<string> all) =>
+        string.Join(", ", all.Take(MaxShardsShown)) + (all.Count > MaxShardsShown ? $" and {all.Count - MaxShardsShown} more" : "");
 
     /// <summary>
     /// Counts the zones that have an active copy of a shard. A relocating copy counts toward its destination zone, as it does in
     /// Elasticsearch's allocation awareness.
     /// </summary>
-    private static int Zones(IEnumerable<ShardCopy> shard, IReadOnlyDictionary<string, string> zones) => shard
+    private static int ZoneCount(IEnumerable<ShardCopy> shard, IReadOnlyDictionary<string, string> zones) => shard
         .Where(copy => copy.Serves)
         .Select(copy => zones.GetValueOrDefault(copy.TargetName ?? copy.NodeName ?? "", ""))
         .Where(zone => zone.Length > 0)
@@ -113,17 +114,17 @@ internal static class DataChecks
         var problems = new List<string>();
         foreach (var node in nodes)
         {
-            if (!Values(node, Attributes).Contains("zone")) problems.Add($"{node.Name}: {Attributes} does not include zone");
-            var missing = zones.Except(Values(node, Forced)).ToList();
+            if (!SettingValues(node, Attributes).Contains("zone")) problems.Add($"{node.Name}: {Attributes} does not include zone");
+            var missing = zones.Except(SettingValues(node, Forced)).ToList();
             if (missing.Count > 0) problems.Add($"{node.Name}: {Forced} lacks {string.Join(", ", missing)}");
         }
         return Of(problems, $"awareness by zone is forced across {string.Join(", ", zones)}");
 
-        string[] Values(NodeInfo node, string name) =>
+        string[] SettingValues(NodeInfo node, string name) =>
             (settings.ForNode(node).Explicit(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
     }
 
-    private static string MakeRoom(string settings) =>
+    private static string FreeSpaceRemedy(string settings) =>
         "A node above the low watermark gets no new shard copies, so shards cannot recover onto it during a roll. Delete or move indices, "
             + $"or raise {settings}, then run {Advice.ProvisionInfra}";
 
@@ -136,26 +137,26 @@ internal static class DataChecks
 
         var low = DiskWatermark.Low(seen.Settings.Value);
         var frozen = nodes.Where(node => Roles.Reported(node.Roles).IsFrozenOnly()).Select(node => node.Name);
-        var full = (seen.Stats.Value ?? []).Where(low.IsReachedOn).Select(node => node.Name).Except(frozen).ToList();
-        var settings = expected.Slots.Where(slot => full.Contains(slot.Name)).Select(slot => slot.VolumeSetting);
-        return settings.Any() ? MakeRoom(Words.List(settings.Distinct())) : null;
+        var fullNodes = (seen.Stats.Value ?? []).Where(low.IsReachedOn).Select(node => node.Name).Except(frozen).ToList();
+        var settings = expected.Slots.Where(slot => fullNodes.Contains(slot.Name)).Select(slot => slot.VolumeSetting);
+        return settings.Any() ? FreeSpaceRemedy(Words.List(settings.Distinct())) : null;
     }
 
     private static Finding Disk(IReadOnlyList<NodeStats> stats, IReadOnlyList<NodeInfo> nodes, ClusterSettings? settings)
     {
         var low = DiskWatermark.Low(settings);
         var frozen = nodes.Where(node => Roles.Reported(node.Roles).IsFrozenOnly()).Select(node => node.Name).ToList();
-        var known = stats.Where(node => node.DiskUsedPercent is not null && !frozen.Contains(node.Name)).ToList();
-        return known.Count == 0
+        var measured = stats.Where(node => node.DiskUsedPercent is not null && !frozen.Contains(node.Name)).ToList();
+        return measured.Count == 0
             ? Skip("no node reported its disk")
             : Of(
                 [
-                    .. known.Where(low.IsReachedOn)
-                        .Select(node => $"{node.Name} uses {Percent(node.DiskUsedPercent)} (low watermark {Limit(node)})"),
+                    .. measured.Where(low.IsReachedOn)
+                        .Select(node => $"{node.Name} uses {Percent(node.DiskUsedPercent)} (low watermark {WatermarkText(node)})"),
                 ],
-                $"at most {Percent(known.Max(node => node.DiskUsedPercent))} used");
+                $"at most {Percent(measured.Max(node => node.DiskUsedPercent))} used");
 
-        string Limit(NodeStats node) => low.FreeBytes is null && low.ShareOn(node) > low.UsedShare
+        string WatermarkText(NodeStats node) => low.FreeBytes is null && low.ShareOn(node) > low.UsedShare
             ? $"{Percent(100 * low.ShareOn(node))} on a disk of this size"
             : settings?.Effective(DiskWatermark.LowSetting) ?? "85%";
     }

@@ -14,18 +14,18 @@ namespace Quorum.Status.Checks;
 internal static class HostChecks
 {
     /// <summary>The lowest <c>vm.max_map_count</c> that Elasticsearch's bootstrap check accepts. Quorum sets 1048576.</summary>
-    private const int LeastMapCount = 262_144;
+    private const int RequiredMapCount = 262_144;
 
     /// <summary>The allowed clock difference between nodes. All clocks are read with one request, at nearly the same moment.</summary>
-    private static readonly TimeSpan SkewBetweenNodes = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxSkewBetweenNodes = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The allowed clock difference between this machine and the nodes. It leaves time for a slow request through SSM Run Command, but
     /// stays below the 5 minutes at which AWS rejects request signatures.
     /// </summary>
-    private static readonly TimeSpan SkewToUs = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxSkewToLocalClock = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan MinCertificateLeft = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MinCertificateValidity = TimeSpan.FromDays(30);
 
     public static SmokeCheck[] All =>
     [
@@ -47,32 +47,33 @@ internal static class HostChecks
                 ? Expiry(seen)
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
         new("snapshot-age",
-            $"To register the repository and take a verified snapshot now, run {Advice.Snapshot}; {WhySnapshotsFail}",
+            $"To register the repository and take a verified snapshot now, run {Advice.Snapshot}; {SnapshotErrorsRemedy}",
             (seen, expected) => seen.Repositories.Judge(repositories => repositories.Count == 0
                 ? Fail("no snapshot repository is registered")
-                : seen.Snapshots.Judge(_ => InTime(SnapshotAge.Of(seen, expected.Snapshots)))))
+                : seen.Snapshots.Judge(_ => SnapshotsInTime(SnapshotAge.Of(seen, expected.Snapshots)))))
         {
             Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null || seen.UnreadRepositories.Count > 0,
         },
         new("health-report",
             $"To see the complete report, run {Advice.To("Curl", "/_health_report")}",
             (seen, _) => seen.HealthReport.Judge(report => Of(
-                [.. Failing(report, seen).Select(pair => Describe(pair.Key, pair.Value))],
-                $"{report.Indicators.Count} indicators, none yellow or red{(Bad(report).Any() ? " except because of new shards" : "")}")))
+                [.. FailingIndicators(report, seen).Select(pair => Describe(pair.Key, pair.Value))],
+                $"{report.Indicators.Count} indicators, none yellow or red"
+                    + $"{(UnhealthyIndicators(report).Any() ? " except because of new shards" : "")}")))
         {
             // Do not retry this check for a full disk, a failing ILM or SLM policy, or a damaged repository. Waiting cannot fix those.
             Settles = seen => seen.HealthReport.Value is not { } report
-                || Bad(report).Any(pair => pair.Key is not ("disk" or "slm" or "ilm" or "repository_integrity")),
-            BetterRemedy = (seen, expected) => seen.HealthReport.Value is { } report && Failing(report, seen) is [_, ..] failing
+                || UnhealthyIndicators(report).Any(pair => pair.Key is not ("disk" or "slm" or "ilm" or "repository_integrity")),
+            BetterRemedy = (seen, expected) => seen.HealthReport.Value is { } report && FailingIndicators(report, seen) is [_, ..] failing
                 ? string.Join("; ", failing.Select(pair => RemedyFor(pair.Key, pair.Value, expected.ClusterName)).Distinct())
                 : null,
         },
     ];
 
-    private static string WhySnapshotsFail => $"to see any errors of the scheduled snapshots, run {Advice.To("Curl", "/_slm/policy")}";
+    private static string SnapshotErrorsRemedy => $"to see any errors of the scheduled snapshots, run {Advice.To("Curl", "/_slm/policy")}";
 
-    private static List<KeyValuePair<string, HealthIndicator>> Failing(HealthReport report, SmokeObservation seen) =>
-        [.. Bad(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)];
+    private static List<KeyValuePair<string, HealthIndicator>> FailingIndicators(HealthReport report, SmokeObservation seen) =>
+        [.. UnhealthyIndicators(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)];
 
     private static string Describe(string name, HealthIndicator indicator)
     {
@@ -84,7 +85,7 @@ internal static class HostChecks
     {
         "slm" or "ilm" when indicator.Symptom?.Contains("not running", StringComparison.Ordinal) == true =>
             $"unless {name} was stopped on purpose, start it: {Superuser.Curl("POST", $"/_{name}/start").With("--confirm", cluster)}",
-        "slm" => WhySnapshotsFail,
+        "slm" => SnapshotErrorsRemedy,
         "shards_availability" or "disk" => $"to see the affected shards or disks and how to fix them, run {Advice.Status}",
         "master_is_stable" => $"to see why the master keeps changing or cannot be elected, run {Advice.Logs}",
         "shards_capacity" => $"delete indices that you no longer need, or add data nodes: {Advice.Docs("reshape")}",
@@ -93,12 +94,16 @@ internal static class HostChecks
 
     private static Finding MemoryLocked(IReadOnlyList<NodeInfo> nodes)
     {
-        var asked = nodes.Where(node => node.Settings.GetValueOrDefault("bootstrap.memory_lock") == "true").ToList();
-        return asked.Count == 0
+        var lockingNodes = nodes.Where(node => node.Settings.GetValueOrDefault("bootstrap.memory_lock") == "true").ToList();
+        return lockingNodes.Count == 0
             ? Skip("bootstrap.memory_lock is not needed, because the EC2 instances disable swap when they boot")
             : Of(
-                [.. asked.Where(node => node.Mlockall != true).Select(node => $"{node.Name} sets memory_lock but could not lock memory")],
-                $"locked on {Words.Count(asked.Count, "node")}");
+                [
+                    .. lockingNodes
+                        .Where(node => node.Mlockall != true)
+                        .Select(node => $"{node.Name} sets memory_lock but could not lock memory")
+                ],
+                $"locked on {Words.Count(lockingNodes.Count, "node")}");
     }
 
     // Elasticsearch does not report vm.max_map_count, but a node refuses to start if the value is too low. A running node therefore proves
@@ -110,26 +115,29 @@ internal static class HostChecks
             || !IPAddress.TryParse(node.Ip, out var ip)
             || IPAddress.IsLoopback(ip));
         return unproven is null
-            ? Pass($"at least {LeastMapCount} on every node: Elasticsearch's bootstrap check passed")
+            ? Pass($"at least {RequiredMapCount} on every node: Elasticsearch's bootstrap check passed")
             : Skip($"cannot be verified on {unproven.Name}: Elasticsearch skips its bootstrap checks "
                 + "when a node listens only on loopback or uses single-node discovery");
     }
 
     private static Finding ClockSkew(IReadOnlyList<NodeStats> stats, DateTimeOffset now)
     {
-        var known = stats.Where(node => node.Clock is not null).Select(node => (node.Name, Clock: node.Clock!.Value))
+        var clocks = stats.Where(node => node.Clock is not null).Select(node => (node.Name, Clock: node.Clock!.Value))
             .OrderBy(node => node.Clock)
             .ToList();
-        if (known.Count == 0) return Skip("no node reported its time");
-        var middle = known[known.Count / 2].Clock;
-        var problems = known.Where(node => (node.Clock - middle).Duration() > SkewBetweenNodes)
-            .Select(node => $"the clock of {node.Name} is {Off(node.Clock - middle)} the others")
+        if (clocks.Count == 0) return Skip("no node reported its time");
+        var medianTime = clocks[clocks.Count / 2].Clock;
+        var problems = clocks.Where(node => (node.Clock - medianTime).Duration() > MaxSkewBetweenNodes)
+            .Select(node => $"the clock of {node.Name} is {DescribeSkew(node.Clock - medianTime)} the others")
             .ToList();
-        if ((middle - now).Duration() > SkewToUs) problems.Add($"the clocks of the nodes are {Off(middle - now)} this machine");
-        var apart = (known[^1].Clock - known[0].Clock).TotalSeconds;
-        return Of(problems, string.Create(CultureInfo.InvariantCulture, $"the clocks of {known.Count} nodes agree within {apart:0.#} s"));
+        if ((medianTime - now).Duration() > MaxSkewToLocalClock)
+            problems.Add($"the clocks of the nodes are {DescribeSkew(medianTime - now)} this machine");
+        var spreadSeconds = (clocks[^1].Clock - clocks[0].Clock).TotalSeconds;
+        return Of(
+            problems,
+            string.Create(CultureInfo.InvariantCulture, $"the clocks of {clocks.Count} nodes agree within {spreadSeconds:0.#} s"));
 
-        static string Off(TimeSpan by) => $"{by.Duration().TotalSeconds:0} s {(by > TimeSpan.Zero ? "ahead of" : "behind")}";
+        static string DescribeSkew(TimeSpan skew) => $"{skew.Duration().TotalSeconds:0} s {(skew > TimeSpan.Zero ? "ahead of" : "behind")}";
     }
 
     private static Finding Expiry(IReadOnlyList<CertificateInfo> certificates, DateTimeOffset now)
@@ -137,7 +145,7 @@ internal static class HostChecks
         if (certificates.Count == 0) return Fail("no node reported a certificate");
         return Of(
             [
-                .. certificates.Where(certificate => certificate.Expiry - now < LeastLeft(certificate))
+                .. certificates.Where(certificate => certificate.Expiry - now < MinValidityOf(certificate))
                     .Select(certificate =>
                         $"{certificate.Path} {(certificate.Expiry < now ? "expired" : "expires")} {certificate.Expiry:yyyy-MM-dd}"),
             ],
@@ -149,14 +157,14 @@ internal static class HostChecks
     /// Returns how long a certificate must remain valid to pass the check. An HTTPS certificate that the team supplies fails only once it
     /// has expired, because it may be short-lived by design. ExpiryReader provides the advance warning for that certificate.
     /// </summary>
-    private static TimeSpan LeastLeft(CertificateInfo certificate) =>
-        certificate.Path.EndsWith("https.crt", StringComparison.Ordinal) ? TimeSpan.Zero : MinCertificateLeft;
+    private static TimeSpan MinValidityOf(CertificateInfo certificate) =>
+        certificate.Path.EndsWith("https.crt", StringComparison.Ordinal) ? TimeSpan.Zero : MinCertificateValidity;
 
-    private static Finding InTime(List<SnapshotAge> ages) =>
+    private static Finding SnapshotsInTime(List<SnapshotAge> ages) =>
         Of([.. ages.Where(age => !age.IsInTime).Select(age => age.Text)], string.Join("; ", ages.Select(age => age.Text)));
 
     // A health indicator with the status "unknown" is not a failure. It has nothing to check, e.g. when no snapshot repository exists.
-    private static IEnumerable<KeyValuePair<string, HealthIndicator>> Bad(HealthReport report) =>
+    private static IEnumerable<KeyValuePair<string, HealthIndicator>> UnhealthyIndicators(HealthReport report) =>
         report.Indicators.Where(pair => pair.Value.Status is HealthStatus.Yellow or HealthStatus.Red);
 
     private static bool IsOnlyForNewShards(KeyValuePair<string, HealthIndicator> indicator, SmokeObservation seen) =>
@@ -167,8 +175,8 @@ internal static class HostChecks
     // the one-cluster-uuid check already reports that node.
     private static Finding Expiry(SmokeObservation seen)
     {
-        var isANodeAway = seen.Roots.Values.Any(root => root.Error is not null);
-        return seen.Certificates.Error is not null && isANodeAway
+        var isAnyNodeDown = seen.Roots.Values.Any(root => root.Error is not null);
+        return seen.Certificates.Error is not null && isAnyNodeDown
             ? Skip("the certificates cannot be listed, because not every node responds")
             : seen.Certificates.Judge(certificates => Expiry(certificates, seen.At));
     }

@@ -11,7 +11,7 @@ namespace Quorum.Smoke;
 public sealed record SmokeObservation
 {
     /// <summary>The maximum number of unassigned replicas to look up in the allocation explain API, which takes one request each.</summary>
-    private const int MostExplained = 30;
+    private const int MaxReplicasExplained = 30;
 
     public required DateTimeOffset At { get; init; }
 
@@ -92,33 +92,33 @@ public sealed record SmokeObservation
         ElasticsearchClient client, string why, DateTimeOffset now, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(client.ShortTime, client.Clock.Timers());
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        using var limitedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         var roots = await Task.WhenAll(client.Nodes.Select(async node => KeyValuePair.Create(node.Authority, await RootAsync(node))));
-        var unread = new Failed(why);
+        var failedReading = new Failed(why);
         return new()
         {
             At = now,
             Roots = roots.ToDictionary(),
-            Health = unread,
-            Nodes = unread,
-            Stats = unread,
-            Master = unread,
-            Coordination = unread,
-            Settings = unread,
-            Shutdowns = unread,
-            Shards = unread,
-            PendingTasks = unread,
-            HealthReport = unread,
-            Repositories = unread,
-            Snapshots = unread,
-            Certificates = unread,
+            Health = failedReading,
+            Nodes = failedReading,
+            Stats = failedReading,
+            Master = failedReading,
+            Coordination = failedReading,
+            Settings = failedReading,
+            Shutdowns = failedReading,
+            Shards = failedReading,
+            PendingTasks = failedReading,
+            HealthReport = failedReading,
+            Repositories = failedReading,
+            Snapshots = failedReading,
+            Certificates = failedReading,
         };
 
         async Task<Reading<RootInfo>> RootAsync(Uri node)
         {
             try
             {
-                return await OfOneNodeAsync<RootInfo>(client.Only(node).RootAsync(limit.Token)!);
+                return await ReadFromNodeAsync<RootInfo>(client.Only(node).RootAsync(limitedCancellation.Token)!);
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {
@@ -130,11 +130,11 @@ public sealed record SmokeObservation
     private static async Task<(SmokeObservation Seen, ClusterResponses Answers)> ReadOnceAsync(
         ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
     {
-        List<int> counts = [];
+        List<int> nodeCounts = [];
         // Send all requests concurrently, because each takes a second or two through the bastion.
         var roots = client.Nodes.Select(async node =>
-            (node.Authority, Root: await OfOneNodeAsync(client.Only(node).RootAsync(cancellation)!)));
-        var asked = Task.WhenAll(roots);
+            (node.Authority, Root: await ReadFromNodeAsync(client.Only(node).RootAsync(cancellation)!)));
+        var rootsRead = Task.WhenAll(roots);
         var health = TryAsync(client.HealthAsync(cancellation)!);
         var nodes = TryAsync(NodesAsync()!);
         var stats = TryAsync(client.StatsAsync(cancellation)!);
@@ -146,14 +146,14 @@ public sealed record SmokeObservation
         var pending = TryAsync(client.OldestPendingTaskAsync(cancellation)!);
         var report = TryAsync(client.HealthReportAsync(cancellation));
         var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
-        var unread = new Dictionary<string, string>();
-        var snapshots = TryAsync(SnapshotsAsync(client, unread, cancellation)!);
+        var failedReading = new Dictionary<string, string>();
+        var snapshots = TryAsync(SnapshotsAsync(client, failedReading, cancellation)!);
         var trusted = new Dictionary<string, string[]>();
-        var certificates = OfOneNodeAsync(CertificatesAsync(client, tls, trusted, cancellation));
+        var certificates = ReadFromNodeAsync(CertificatesAsync(client, tls, trusted, cancellation));
         var seen = new SmokeObservation
         {
             At = now,
-            Roots = (await asked).ToDictionary(each => each.Authority, each => each.Root, StringComparer.Ordinal),
+            Roots = (await rootsRead).ToDictionary(each => each.Authority, each => each.Root, StringComparer.Ordinal),
             Health = await health,
             Nodes = await nodes,
             Stats = await stats,
@@ -167,20 +167,20 @@ public sealed record SmokeObservation
             HealthReport = await report,
             Repositories = await repositories,
             Snapshots = await snapshots,
-            UnreadRepositories = unread,
+            UnreadRepositories = failedReading,
             Certificates = await certificates,
             Trusted = trusted,
         };
-        if (seen.Settings.Value is { } reported)
-            seen = seen with { Settings = reported.ForNode(seen.Nodes.Value ?? [], seen.Master.Value) };
-        if (seen.Health.Value is { } counted) counts.Add(counted.NumberOfNodes);
+        if (seen.Settings.Value is { } clusterSettings)
+            seen = seen with { Settings = clusterSettings.ForNode(seen.Nodes.Value ?? [], seen.Master.Value) };
+        if (seen.Health.Value is { } clusterHealth) nodeCounts.Add(clusterHealth.NumberOfNodes);
         string[] names = [.. (seen.Nodes.Value ?? []).Select(node => node.Name)];
-        return (seen, new([seen.Coordination.Value?.ClusterUuid, client.MembersCluster], seen.Master.Value, names, counts));
+        return (seen, new([seen.Coordination.Value?.ClusterUuid, client.MembersCluster], seen.Master.Value, names, nodeCounts));
 
         async Task<IReadOnlyList<NodeInfo>> NodesAsync()
         {
             var list = await client.NodeListAsync(cancellation);
-            counts.Add(list.Total);
+            nodeCounts.Add(list.Total);
             return list.Nodes;
         }
     }
@@ -189,7 +189,7 @@ public sealed record SmokeObservation
     /// Awaits a request to one node, and returns a 401 response as that node's error instead of throwing. A node that has not joined the
     /// cluster cannot read the security index, so it rejects even a correct password.
     /// </summary>
-    private static async Task<Reading<T>> OfOneNodeAsync<T>(Task<T?> read) where T : class
+    private static async Task<Reading<T>> ReadFromNodeAsync<T>(Task<T?> read) where T : class
     {
         try
         {
@@ -227,7 +227,7 @@ public sealed record SmokeObservation
         {
             // To limit the number of allocation explain requests, check only a sample of the unassigned replicas. If all of those are just
             // waiting for their turn to recover, assume that the others are too.
-            if (queued.Count < MostExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
+            if (queued.Count < MaxReplicasExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
 
             queued.Add(copy.ShardName);
         }
@@ -257,22 +257,22 @@ public sealed record SmokeObservation
         return [.. (indices.Value ?? []).Where(index => index.IsMounted).Select(index => index.Name)];
     }
 
-    /// <param name="unread">Receives the entries for <see cref="UnreadRepositories"/>.</param>
+    /// <param name="failedReading">Receives the entries for <see cref="UnreadRepositories"/>.</param>
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
-        ElasticsearchClient client, Dictionary<string, string> unread, CancellationToken cancellation)
+        ElasticsearchClient client, Dictionary<string, string> failedReading, CancellationToken cancellation)
     {
         // Request the snapshots of Quorum's repository without waiting to learn whether it exists. This saves a round trip, because
         // concurrent requests share one SSM RunCommand on the bastion.
-        var ofQuorums = RecentAsync(RepositoryGoal.DefaultName);
+        var defaultRepoRead = RecentAsync(RepositoryGoal.DefaultName);
         var all = new List<SnapshotInfo>();
 
         // Skip read-only repositories, which belong to other clusters.
         var repositories = await client.RepositoriesAsync(cancellation);
         foreach (var repository in repositories.Where(each => each.Settings.GetValueOrDefault("readonly") != "true"))
         {
-            var recent = await (repository.Name == RepositoryGoal.DefaultName ? ofQuorums : RecentAsync(repository.Name));
+            var recent = await (repository.Name == RepositoryGoal.DefaultName ? defaultRepoRead : RecentAsync(repository.Name));
             all.AddRange(recent.Value ?? []);
-            if (recent.Error is { } why) unread[repository.Name] = why;
+            if (recent.Error is { } why) failedReading[repository.Name] = why;
         }
 
         return all;

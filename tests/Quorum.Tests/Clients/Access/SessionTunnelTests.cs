@@ -77,8 +77,8 @@ public sealed class SessionTunnelTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tunnel_ThatDoesNotOpen_NamesWhatThePluginNeeds(string version, bool hangs, bool isTooOld)
     {
-        Action<StubCall> does = hangs ? call => call.Hang() : call => call.ExitCode = 1;
-        using var tunnels = Tunnels(Plugin(does, version), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
+        Action<StubCall> behavior = hangs ? call => call.Hang() : call => call.ExitCode = 1;
+        using var tunnels = Tunnels(Plugin(behavior, version), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
 
         var failure = await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.EnsureOpenAsync(Node, default));
 
@@ -121,7 +121,7 @@ public sealed class SessionTunnelTests : IDisposable
     [InlineData("what?", "does not print its version")]
     public async Task Plugin_OfAVersion_IsUsedOnlyWhenItTakesTheTokenFromItsEnvironment(string version, string? why)
     {
-        var refusal = await Plugin(version: version).RefusalAsync(TestContext.Current.CancellationToken);
+        var refusal = await Plugin(version: version).WhyUnusableAsync(TestContext.Current.CancellationToken);
         if (why is null) Assert.Null(refusal);
         else Assert.Contains(why, refusal, StringComparison.Ordinal);
     }
@@ -129,10 +129,10 @@ public sealed class SessionTunnelTests : IDisposable
     [Fact]
     public void Plugin_NotInstalled_IsNotFound()
     {
-        Assert.Null(SessionPlugin.Find($"{At("nowhere")}{Path.PathSeparator}{_folder}"));
+        Assert.Null(SessionPlugin.Find($"{PathOf("nowhere")}{Path.PathSeparator}{_folder}"));
         Assert.Null(SessionPlugin.Find(null));
         var file = Plugin().File;
-        Assert.Equal(file, SessionPlugin.Find($"{At("nowhere")}{Path.PathSeparator}{Path.GetDirectoryName(file)}"));
+        Assert.Equal(file, SessionPlugin.Find($"{PathOf("nowhere")}{Path.PathSeparator}{Path.GetDirectoryName(file)}"));
     }
 
     public void Dispose()
@@ -141,11 +141,11 @@ public sealed class SessionTunnelTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private string At(string name) => Path.Combine(_folder, name);
+    private string PathOf(string name) => Path.Combine(_folder, name);
 
-    private SessionPlugin Plugin(Action<StubCall>? does = null, string version = "1.2.707.0")
+    private SessionPlugin Plugin(Action<StubCall>? behavior = null, string version = "1.2.707.0")
     {
-        var folder = Directory.CreateDirectory(At($"{_plugins.Count}"));
+        var folder = Directory.CreateDirectory(PathOf($"{_plugins.Count}"));
         var plugin = new StubProgram(folder.FullName, SessionPlugin.Name, call =>
         {
             if (call.Arguments is ["--version"])
@@ -155,7 +155,7 @@ public sealed class SessionTunnelTests : IDisposable
             }
 
             _session = call;
-            does?.Invoke(call);
+            behavior?.Invoke(call);
         });
         _plugins.Add(plugin);
         return new(plugin.Executable, "eu-west-1", "http://127.0.0.1:1");
@@ -164,17 +164,17 @@ public sealed class SessionTunnelTests : IDisposable
     /// <returns>The messages that were printed.</returns>
     private async Task<List<string>> ChooseAsync(SessionPlugin? plugin, Exception? refusal = null)
     {
-        var said = new List<string>();
+        var messages = new List<string>();
         using var tunnels = Tunnels(plugin, Ssm(refusal), out _, TimeSpan.FromMinutes(1));
-        await tunnels.ProbeAvailabilityAsync("es-a1.q.internal", said.Add, default);
-        await tunnels.ProbeAvailabilityAsync("es-a1.q.internal", said.Add, default);
-        Assert.Equal(said.Count == 0, tunnels.AreAvailable);
-        return said;
+        await tunnels.ProbeAvailabilityAsync("es-a1.q.internal", messages.Add, default);
+        await tunnels.ProbeAvailabilityAsync("es-a1.q.internal", messages.Add, default);
+        Assert.Equal(messages.Count == 0, tunnels.AreAvailable);
+        return messages;
     }
 
     /// <summary>Creates the tunnels for a cluster with a bastion in zone a and a slot in zone b.</summary>
     private static SessionTunnels Tunnels(
-        SessionPlugin? plugin, IAmazonSimpleSystemsManagement ssm, out BastionLookup lookup, TimeSpan opensWithin)
+        SessionPlugin? plugin, IAmazonSimpleSystemsManagement ssm, out BastionLookup lookup, TimeSpan openTimeout)
     {
         var bastion = new Instance { InstanceId = BastionId, Tags = [], Placement = new() { AvailabilityZone = "eu-west-1a" } };
         var slot = new Instance
@@ -191,7 +191,7 @@ public sealed class SessionTunnelTests : IDisposable
         });
 
         lookup = new(ec2, ssm, "q", SystemClock.Instance);
-        return new(ssm, lookup, plugin, "q", SystemClock.Instance) { OpenTimeout = opensWithin };
+        return new(ssm, lookup, plugin, "q", SystemClock.Instance) { OpenTimeout = openTimeout };
     }
 
     private IAmazonSimpleSystemsManagement Ssm(Exception? refusal) => Scripted.Client<IAmazonSimpleSystemsManagement>(request =>

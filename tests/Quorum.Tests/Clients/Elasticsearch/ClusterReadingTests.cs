@@ -15,8 +15,9 @@ namespace Quorum.Tests.Clients.Elasticsearch;
 public sealed class ClusterReadingTests : IDisposable
 {
     private const string Watermark = "cluster.routing.allocation.disk.watermark.", NodesPath = "/_nodes/settings,process,jvm";
-    private const string Layout = "/_cluster/state/version,master_node,nodes,metadata,routing_table", Latest = "/_cluster/state/version";
-    private const string Local = "local=true";
+    private const string LayoutPath = "/_cluster/state/version,master_node,nodes,metadata,routing_table",
+        StateVersionPath = "/_cluster/state/version";
+    private const string LocalQuery = "local=true";
     private static readonly Goal Goal = Make.Goal(3, 1);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -33,8 +34,8 @@ public sealed class ClusterReadingTests : IDisposable
         ["/_cat/shards"] = new[] { new { index = "logs", shard = 0, prirep = "p", state = "STARTED", node = "es-a1", id = "n0" } },
         ["/_cluster/state/customs"] = new { },
         [NodesPath] = NodeWith("data"),
-        [Layout] = State(1),
-        [Latest] = State(1),
+        [LayoutPath] = State(1),
+        [StateVersionPath] = State(1),
     };
 
     public ClusterReadingTests()
@@ -103,7 +104,7 @@ public sealed class ClusterReadingTests : IDisposable
     {
         if (store is not null)
             _answers["/*,-.*/_settings"] = new { logs = new { settings = new JsonObject { ["index.store.type"] = store } } };
-        _answers[Layout] = State(1, store: store);
+        _answers[LayoutPath] = State(1, store: store);
 
         Assert.Equal(
             (passes, passes, passes),
@@ -142,7 +143,7 @@ public sealed class ClusterReadingTests : IDisposable
         var state = JsonSerializer.SerializeToNode(State(1))!;
         var copy = new { state = "UNASSIGNED", primary = true, unassigned_info = new { allocation_status = status } };
         state["routing_table"]!["indices"]!["logs"]!["shards"]!["0"]![0] = JsonSerializer.SerializeToNode(copy);
-        _answers[Layout] = state;
+        _answers[LayoutPath] = state;
 
         var read = await ReadAsync();
         var observed = Make.Calm(Goal, cluster: cluster => cluster with { Shards = read.Shards, InFlightFetches = read.InFlightFetches });
@@ -191,8 +192,8 @@ public sealed class ClusterReadingTests : IDisposable
     public async Task Shards_StateChanged_ComeFromTheMasterOnlyWhenTheNodeLags(int version, string? master, string cluster, string sources)
     {
         await ReadAsync();
-        (_answers[Latest], _answers[Layout]) = (State(3), State(3, inSync: "gone"));
-        _answers[Layout + Local] = State(version, master, cluster, inSync: "gone");
+        (_answers[StateVersionPath], _answers[LayoutPath]) = (State(3), State(3, inSync: "gone"));
+        _answers[LayoutPath + LocalQuery] = State(version, master, cluster, inSync: "gone");
 
         Assert.True(Assert.Single((await ReadAsync()).Shards).Started.IsEmpty);
         Assert.Equal(sources, LayoutSources());
@@ -213,11 +214,11 @@ public sealed class ClusterReadingTests : IDisposable
     }
 
     private object? ResponseTo(string path) =>
-        (path.Contains(Local) ? _answers.GetValueOrDefault(path.Split('?')[0] + Local) : null)
+        (path.Contains(LocalQuery) ? _answers.GetValueOrDefault(path.Split('?')[0] + LocalQuery) : null)
         ?? _answers.GetValueOrDefault(path.Split('?')[0]);
 
     private string LayoutSources() => string.Join(' ', _node.Requests
-        .Where(request => request.Path.StartsWith(Layout, StringComparison.Ordinal))
+        .Where(request => request.Path.StartsWith(LayoutPath, StringComparison.Ordinal))
         .Select(request => request.Path.Contains("local=true") ? "node" : "master"));
 
     private static object State(

@@ -38,10 +38,13 @@ public sealed class PartialNodeListTests
 
         async Task<IReadOnlyList<NodeInfo>> NodesAsync(string securityShardState)
         {
-            var view = """{"master_node":"a","routing_table":{"indices":{".security-7":{"shards":{"0":[{"state":"?"}]}}}}}""";
-            var rescue = Stub(path => (200, path.Contains("_nodes") ? Complete : view.Replace("?", securityShardState)));
+            var clusterState = """{"master_node":"a","routing_table":{"indices":{".security-7":{"shards":{"0":[{"state":"?"}]}}}}}""";
+            var rescueHandler = Stub(path => (200, path.Contains("_nodes") ? Complete : clusterState.Replace("?", securityShardState)));
             using var http = new HttpMessageInvoker(
-                new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescue)) { InnerHandler = Stub(_ => (status, answer)) });
+                new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescueHandler))
+                {
+                    InnerHandler = Stub(_ => (status, answer))
+                });
             return await ClientOf(http).NodesAsync(default);
         }
     }
@@ -60,10 +63,10 @@ public sealed class PartialNodeListTests
             _ => (200, "{}"),
         }));
         var client = ClientOf(http);
-        var roll = new ElasticsearchAdapter(_ => new(client.Nodes), _ => client, Foundation.SystemClock.Instance);
+        var adapter = new ElasticsearchAdapter(_ => new(client.Nodes), _ => client, Foundation.SystemClock.Instance);
 
         var smokeObservation = await SmokeObservation.ReadAsync(client, tls: false, Make.Now, default);
-        var rollObservation = await roll.ReadAsync(Make.Goal(3, 1), null!, default);
+        var rollObservation = await adapter.ReadAsync(Make.Goal(3, 1), null!, default);
 
         Assert.Contains(why, smokeObservation.Nodes.Error, StringComparison.Ordinal);
         Assert.True(smokeObservation.Nodes.IsPartial);

@@ -50,7 +50,7 @@ public sealed class ExitLogTests
             {
                 null => new GetLogEventsResponse { NextBackwardToken = "1" },
                 "1" => new GetLogEventsResponse { NextBackwardToken = "2", Events = [new() { Message = "ERROR why" }] },
-                var same => new GetLogEventsResponse { NextBackwardToken = same },
+                var sameToken => new GetLogEventsResponse { NextBackwardToken = sameToken },
             });
         var view = new SlotService { LastFailure = new("task/q/1", "f:1", 1, clock.Now, null, "exited") };
 

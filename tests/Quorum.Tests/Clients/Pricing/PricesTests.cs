@@ -69,7 +69,10 @@ public sealed class PricesTests : IDisposable
             Offer("HostedZone", "HostedZone", ("0", "0.6"), ("25", "0.1")),
             Offer("EU-BoxUsage:r7g.large", "Hrs", ("0", "0.2")));
         Product[] products =
-            [Product.LoadBalancer, Product.VolumeMiBs, Product.Metric, Product.Key, Product.HostedZone, Product.Instance("r7g.large")];
+        [
+            Product.LoadBalancer, Product.VolumeThroughput, Product.Metric, Product.Key,
+            Product.HostedZone, Product.Instance("r7g.large")
+        ];
 
         var prices = await QueryAsync(list, products);
 
@@ -100,7 +103,7 @@ public sealed class PricesTests : IDisposable
     {
         using var list = new FakePriceList();
 
-        await Prices.ForAsync(Settings with { Region = region }, _clock, [Product.Key], default, wire: list);
+        await Prices.ForAsync(Settings with { Region = region }, _clock, [Product.Key], default, handlerOverride: list);
 
         Assert.Equal(host, list.Requests.SingleOrDefault().Request?.RequestUri!.Host);
     }
@@ -110,8 +113,9 @@ public sealed class PricesTests : IDisposable
     {
         using var list = new FakePriceList();
 
-        await Prices.ForAsync(Settings with { Cloud = CloudKind.Local }, _clock, [Product.Key], default, wire: list);
-        await Prices.ForAsync(Settings with { AwsEndpoint = new("http://127.0.0.1:1") }, _clock, [Product.Key], default, wire: list);
+        await Prices.ForAsync(Settings with { Cloud = CloudKind.Local }, _clock, [Product.Key], default, handlerOverride: list);
+        await Prices.ForAsync(
+            Settings with { AwsEndpoint = new("http://127.0.0.1:1") }, _clock, [Product.Key], default, handlerOverride: list);
 
         Assert.Equal("http://127.0.0.1:1/", $"{Assert.Single(list.Requests).Request.RequestUri}");
     }
@@ -195,5 +199,5 @@ public sealed class PricesTests : IDisposable
     }
 
     private Task<Prices> QueryAsync(FakePriceList list, params Product[] products) =>
-        Prices.ForAsync(Settings, _clock, products, default, wire: list);
+        Prices.ForAsync(Settings, _clock, products, default, handlerOverride: list);
 }

@@ -3,7 +3,7 @@ using Quorum.Scenarios.Moving;
 
 namespace Quorum.Scenarios.EndToEnd.Moving;
 
-/// <summary>Builds a module that lets a real node accept <see cref="OldSide.AmazonsSetting"/>. Requires <c>javac</c>.</summary>
+/// <summary>Builds a module that lets a real node accept <see cref="SourceCluster.AmazonsSetting"/>. Requires <c>javac</c>.</summary>
 internal static class AmazonsModule
 {
     private const string Source = $$"""
@@ -12,7 +12,8 @@ internal static class AmazonsModule
 
         public class Amazon extends org.elasticsearch.plugins.Plugin {
             public List<Setting<?>> getSettings() {
-                return List.of(Setting.simpleString("{{OldSide.AmazonsSetting}}", Setting.Property.IndexScope, Setting.Property.Dynamic));
+                return List.of(
+                    Setting.simpleString("{{SourceCluster.AmazonsSetting}}", Setting.Property.IndexScope, Setting.Property.Dynamic));
             }
         }
         """;

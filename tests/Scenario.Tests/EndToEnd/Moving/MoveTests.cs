@@ -14,7 +14,7 @@ internal static class MoveTests
     /// <summary>The warning that an 8.x node gives when it reads a mapping with a boost, which some generated 7.17 indices have.</summary>
     private const string BoostWarning = "Parameter [boost] on field [title] is deprecated and has no effect";
 
-    public static readonly IReadOnlyList<EndToEndTest> Into8 = CreateTests("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
+    public static readonly IReadOnlyList<EndToEndTest> From7To8 = CreateTests("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
 
     public static readonly IReadOnlyList<EndToEndTest> Into9 =
     [
@@ -59,7 +59,7 @@ internal static class MoveTests
             finally
             {
                 var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "move-in"));
-                await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{name}.txt"), lab.Printed, CancellationToken.None);
+                await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{name}.txt"), lab.Transcript, CancellationToken.None);
             }
         })
         {
@@ -71,7 +71,10 @@ internal static class MoveTests
     {
         Assert.SkipUnless(lab.IsReal, "simulated nodes cannot read a real node's snapshots");
 
-        await using var old = new OldNode(lab) { Prepare = container => AmazonsModule.AddAsync(container, version, lab.PathOf(container)) };
+        await using var old = new OldNode(lab)
+        {
+            BeforeStart = container => AmazonsModule.AddAsync(container, version, lab.PathOf(container))
+        };
         await old.StartAsync(await TestImages.OfVersionAsync(version, lab.Cancellation));
         using var newCluster = await PlainClient.OpenAsync(lab, 0);
         return await run(old, newCluster);

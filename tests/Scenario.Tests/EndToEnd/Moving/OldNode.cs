@@ -6,7 +6,7 @@ using Quorum.Scenarios.Moving;
 namespace Quorum.Scenarios.EndToEnd.Moving;
 
 /// <summary>A real single-node cluster that Quorum did not create.</summary>
-internal sealed class OldNode : OldSide, IAsyncDisposable
+internal sealed class OldNode : SourceCluster, IAsyncDisposable
 {
     /// <summary>A word list and a node attribute that the old node has and the new cluster lacks.</summary>
     public const string WordList = "stop-words.txt", Attribute = "box";
@@ -28,7 +28,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
     public override PlainClient Client { get; }
 
     /// <summary>A callback that receives the container's id before the container starts.</summary>
-    public Func<string, Task>? Prepare { get; init; }
+    public Func<string, Task>? BeforeStart { get; init; }
 
     protected override string BucketPath => "/backups";
 
@@ -54,7 +54,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
             },
         });
         _container = created.ID;
-        if (Prepare is not null) await Prepare(_container);
+        if (BeforeStart is not null) await BeforeStart(_container);
         await _engine.Containers.StartContainerAsync(_container, new ContainerStartParameters());
         await _lab.UntilAsync(RespondsAsync);
     }

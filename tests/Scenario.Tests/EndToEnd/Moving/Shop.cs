@@ -10,7 +10,7 @@ internal sealed class Shop(PlainClient oldCluster)
 {
     public const string Index = "shop-v1", Alias = "shop";
 
-    private const int BatchSize = 5000, WordsPerTitle = 3, WordsPerText = 60, Deleted = 0;
+    private const int BatchSize = 5000, WordsPerTitle = 3, WordsPerText = 60, DeletedVersion = 0;
     private const int ChangesPerTick = 10;
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
@@ -22,7 +22,7 @@ internal sealed class Shop(PlainClient oldCluster)
     private readonly List<int> _versions = [];
     private readonly Random _random = new(59);
 
-    public int LaterWrites { get; private set; }
+    public int WritesSinceFill { get; private set; }
 
     public async Task FillAsync(int documents)
     {
@@ -42,7 +42,7 @@ internal sealed class Shop(PlainClient oldCluster)
         {
             var writes = Enumerable.Range(0, ChangesPerTick).SelectMany(_ => new[] { Add(), Put(RandomProductId()), Delete() }).ToList();
             await SendAsync(writes);
-            LaterWrites += writes.Count;
+            WritesSinceFill += writes.Count;
             await Task.Delay(TickInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -70,7 +70,7 @@ internal sealed class Shop(PlainClient oldCluster)
             page = await cluster.SendAsync("POST", "/_search/scroll", scrollRequest);
         }
 
-        var expected = _versions.Count(version => version != Deleted);
+        var expected = _versions.Count(version => version != DeletedVersion);
         Require(seen.Count == expected, $"{seen.Count} of {expected} products are there");
         return seen.Count;
     }
@@ -90,7 +90,7 @@ internal sealed class Shop(PlainClient oldCluster)
     private string Delete()
     {
         var id = RandomProductId();
-        _versions[id] = Deleted;
+        _versions[id] = DeletedVersion;
         return $$$"""{"delete":{"_id":"{{{id}}}"}}""" + "\n";
     }
 
@@ -99,7 +99,7 @@ internal sealed class Shop(PlainClient oldCluster)
         while (true)
         {
             var id = _random.Next(_versions.Count);
-            if (_versions[id] != Deleted) return id;
+            if (_versions[id] != DeletedVersion) return id;
         }
     }
 

@@ -6,22 +6,22 @@ namespace Quorum.Scenarios.EndToEnd.Moving;
 
 /// <summary>The last round of a move.</summary>
 /// <param name="Prefix">The start of the indices' names, which is also the name of their snapshot repository.</param>
-/// <param name="Pause">The seconds from the start of the last snapshot until all replicas have started.</param>
+/// <param name="PauseSeconds">The seconds from the start of the last snapshot until all replicas have started.</param>
 internal sealed record MoveTimes(
-    string Prefix, string PreviousSnapshot, string ChangedIndex, double SnapshotSeconds, double Pause, string Observed);
+    string Prefix, string PreviousSnapshot, string ChangedIndex, double SnapshotSeconds, double PauseSeconds, string Observed);
 
 /// <summary>Measures how long writes must pause during a move. <c>Bench</c> also compiles this file.</summary>
 internal sealed class TimedMove(Lab lab, OldNode oldNode, PlainClient newCluster)
 {
     public const string LastSnapshot = "last";
 
-    private const int Products = 1_000_000, RoundsBeforeTheLast = 3, Days = 300, LinesPerDay = 100;
+    private const int ProductCount = 1_000_000, RoundsBeforeTheLast = 3, Days = 300, LinesPerDay = 100;
 
     /// <summary>Moves one large index while a client writes to it.</summary>
     public async Task<MoveTimes> MoveLargeIndexAsync()
     {
         var shop = new Shop(oldNode.Client);
-        await shop.FillAsync(Products);
+        await shop.FillAsync(ProductCount);
         var move = await PrepareMoveCommandAsync("shop");
 
         using var stop = new CancellationTokenSource();
@@ -39,7 +39,7 @@ internal sealed class TimedMove(Lab lab, OldNode oldNode, PlainClient newCluster
         var (snapshotSeconds, pauseSeconds) = await RoundAsync("shop", LastSnapshot, $"{move} --move-last");
         var documentCount = await shop.CompareAsync(newCluster);
         await newCluster.SendAsync("PUT", $"/{Shop.Alias}/_doc/new?wait_for_active_shards=all", """{"price":1}""");
-        var observed = $"{documentCount} documents, each as written, {shop.LaterWrites} writes meanwhile";
+        var observed = $"{documentCount} documents, each as written, {shop.WritesSinceFill} writes meanwhile";
         return new("shop", $"round-{RoundsBeforeTheLast}", Shop.Index, snapshotSeconds, pauseSeconds, observed);
     }
 

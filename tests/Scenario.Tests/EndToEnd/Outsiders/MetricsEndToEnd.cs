@@ -60,16 +60,16 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
         var task = new ApplicationTask(lab, "prometheus");
         var variables = await task.ReadVariablesAsync();
 
-        using var receiver = task.Client();
-        foreach (var path in OpenTelemetryPaths) Assert.DoesNotContain("security_exception", await receiver.GetStringAsync(path));
+        using var otelClient = task.Client();
+        foreach (var path in OpenTelemetryPaths) Assert.DoesNotContain("security_exception", await otelClient.GetStringAsync(path));
 
         var port = $":{TestPorts.FindFree()}";
         var script = string.Concat(_page.Text.Split("```sh\n").Skip(1).Select(block => block.Split("```")[0]));
         lab.Copy.Write("artifacts/prometheus.yml", _page.Files["prometheus.yml"].Replace(":9114", port).Replace("30s", "5s"));
-        Run(script.Replace(":9114", port).Replace("/tmp/", "./"), variables);
+        StartScript(script.Replace(":9114", port).Replace("/tmp/", "./"), variables);
 
         var address = _prometheus.BaseAddress!.Authority;
-        Run($"exec prometheus --config.file=prometheus.yml --storage.tsdb.path=series --web.listen-address={address}", null);
+        StartScript($"exec prometheus --config.file=prometheus.yml --storage.tsdb.path=series --web.listen-address={address}", null);
     }
 
     private async Task<EndToEndResult> FollowARollAsync()
@@ -88,12 +88,14 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
         Assert.DoesNotMatch("code 40[13]", Log);
 
         var series = await QueryAsync("count({__name__=~'elasticsearch_.+'})");
-        var answered = await QueryAsync($"sum(count_over_time({NodeCountMetric}[1h]))");
+        var scrapesWithHealth = await QueryAsync($"sum(count_over_time({NodeCountMetric}[1h]))");
         var scrapes = await QueryAsync("count_over_time(up[1h])");
-        return new($"{series} series; {answered} of {scrapes} scrapes had the cluster's health, with 2 or 3 nodes; no request was denied");
+        return new(
+            $"{series} series; {scrapesWithHealth} of {scrapes} scrapes had the cluster's health, with 2 or 3 nodes; "
+            + $"no request was denied");
     }
 
-    private void Run(string script, IReadOnlyDictionary<string, string?>? variables)
+    private void StartScript(string script, IReadOnlyDictionary<string, string?>? variables)
     {
         var start = ProcessRun.Start("sh", lab.PathOf("artifacts"), ["-ec", $"exec >>metrics.log 2>&1\n{script}"], variables);
         _processes.Add(Process.Start(start)!);

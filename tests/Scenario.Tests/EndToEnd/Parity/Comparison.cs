@@ -8,10 +8,10 @@ internal enum ParityVerdict
     Same,
 
     /// <summary>The simulator reports that it does not support the request. This is acceptable, because it misleads nobody.</summary>
-    RefusedByName,
+    Unsupported,
 
     /// <summary>The request works on the simulator, but fails or returns less on a real node.</summary>
-    Kinder,
+    MoreLenient,
 
     /// <summary>The simulator denies access, returns 404 or omits an index where a real node does not.</summary>
     Misleading,
@@ -22,7 +22,7 @@ internal enum ParityVerdict
 
 internal sealed record Finding(ParityVerdict Verdict, Login Login, Request Request, NodeResponse Real, NodeResponse Simulated)
 {
-    public bool IsFault => Verdict is not (ParityVerdict.Same or ParityVerdict.RefusedByName);
+    public bool IsMismatch => Verdict is not (ParityVerdict.Same or ParityVerdict.Unsupported);
 
     public override string ToString() => $"{Verdict}: {Request} as {Login}: real {Real}; simulated {Simulated}";
 }
@@ -58,20 +58,20 @@ internal sealed class Comparison(RawNodeClient real, RawNodeClient simulated, Lo
     private async Task<Finding> SendAsync(Login login, Request request)
     {
         var answers = await Task.WhenAll(
-            real.SendAsync(request, login.OnReal, cancellation),
-            simulated.SendAsync(request, login.OnSimulated, cancellation));
+            real.SendAsync(request, login.RealAuthHeader, cancellation),
+            simulated.SendAsync(request, login.SimulatedAuthHeader, cancellation));
         return new(Classify(request, answers[0], answers[1]), login, request, answers[0], answers[1]);
     }
 
     private static ParityVerdict Classify(Request request, NodeResponse real, NodeResponse simulated)
     {
         if (request.ComparesContent) return HaveSameContent(real, simulated) ? ParityVerdict.Same : ParityVerdict.Different;
-        if (simulated.IsNotModelled) return ParityVerdict.RefusedByName;
+        if (simulated.IsNotModelled) return ParityVerdict.Unsupported;
         if (request.FailsInAnyOrder && simulated.Status == 403 && real.Status is 403 or 404) return ParityVerdict.Same;
 
-        if (simulated.IsSuccess && !real.IsSuccess) return ParityVerdict.Kinder;
-        if (real.IsDenial && !simulated.IsDenial) return ParityVerdict.Kinder;
-        if (simulated.Indices.Except(real.Indices).Any()) return ParityVerdict.Kinder;
+        if (simulated.IsSuccess && !real.IsSuccess) return ParityVerdict.MoreLenient;
+        if (real.IsDenial && !simulated.IsDenial) return ParityVerdict.MoreLenient;
+        if (simulated.Indices.Except(real.Indices).Any()) return ParityVerdict.MoreLenient;
 
         var isDeniedOr404 = simulated.IsDenial || simulated.Status == 404;
         if (simulated.Status != real.Status) return isDeniedOr404 ? ParityVerdict.Misleading : ParityVerdict.Different;

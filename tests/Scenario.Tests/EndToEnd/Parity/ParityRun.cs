@@ -37,11 +37,11 @@ internal static class ParityRun
         return unsupported;
     }
 
-    public static string Counts(IReadOnlyCollection<Finding> findings)
+    public static string SummarizeVerdicts(IReadOnlyCollection<Finding> findings)
     {
         return $"{findings.Count} requests: {Count(ParityVerdict.Same)} answered alike, "
-            + $"{Count(ParityVerdict.RefusedByName)} refused by name, "
-            + $"{Count(ParityVerdict.Kinder)} kinder, {Count(ParityVerdict.Misleading)} misleading, "
+            + $"{Count(ParityVerdict.Unsupported)} refused by name, "
+            + $"{Count(ParityVerdict.MoreLenient)} more lenient, {Count(ParityVerdict.Misleading)} misleading, "
             + $"{Count(ParityVerdict.Different)} different";
 
         int Count(ParityVerdict verdict) => findings.Count(finding => finding.Verdict == verdict);

@@ -43,8 +43,8 @@ internal static class ParityTests
         var routes = (await RoutesAsync(simulatedLab)).Where(routeFilter);
         var unsupported = await ParityRun.RunAsync(comparison, [.. routes]);
 
-        var counts = ParityRun.Counts(comparison.Findings);
-        var faults = comparison.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Verdict).ToList();
+        var counts = ParityRun.SummarizeVerdicts(comparison.Findings);
+        var faults = comparison.Findings.Where(finding => finding.IsMismatch).OrderBy(finding => finding.Verdict).ToList();
         Require(faults.Count == 0, $"{counts}. The first:\n{string.Join('\n', faults.Take(MaxShown))}");
 
         var notCompared =

@@ -31,8 +31,8 @@ internal sealed record Request(string Method, string Target, string? Body = null
 }
 
 /// <summary>The sender of a request. The credentials may differ between the real and the simulated cluster.</summary>
-/// <param name="OnReal">The <c>Authorization</c> header for the real cluster, or null to send none.</param>
-internal sealed record Login(string Name, string? OnReal, string? OnSimulated)
+/// <param name="RealAuthHeader">The <c>Authorization</c> header for the real cluster, or null to send none.</param>
+internal sealed record Login(string Name, string? RealAuthHeader, string? SimulatedAuthHeader)
 {
     public static Login Of(string user, string password) => new(user, Basic(user, password), Basic(user, password));
 

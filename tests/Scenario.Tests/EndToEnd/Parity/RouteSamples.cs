@@ -62,7 +62,7 @@ internal static class RouteSamples
     public static RouteSample Of(SimulatedRoute route) => Samples.GetValueOrDefault($"{route}") ?? new();
 
     /// <param name="placeholder">The name of a placeholder, with its question mark if it has one.</param>
-    public static string Value(SimulatedRoute route, string placeholder, string index) => placeholder switch
+    public static string PlaceholderValue(SimulatedRoute route, string placeholder, string index) => placeholder switch
     {
         "index" or "index?" => index,
         "id" or "id?" when route.Path.StartsWith("/{index", StringComparison.Ordinal) => "1",

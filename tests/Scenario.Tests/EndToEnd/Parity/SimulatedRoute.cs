@@ -11,10 +11,10 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
     private static readonly string[] RestrictedIndices = [".security-7", ".tasks"];
 
     /// <summary>The index names to test. The wildcard matches only this test's indices, so no other index is changed.</summary>
-    private static readonly string[] Names =
+    private static readonly string[] IndexNames =
         [.. Fixture.Indices, Fixture.AbsentIndex, .. RestrictedIndices, "*parity*", $"{Fixture.AppIndex},{Fixture.ForeignIndex}"];
 
-    private static readonly string[] NamesForReading = ["*", ".dot*", "foreign-*", $"*parity*,-{Fixture.AppIndex}"];
+    private static readonly string[] ReadOnlyIndexNames = ["*", ".dot*", "foreign-*", $"*parity*,-{Fixture.AppIndex}"];
 
     public string Method => Methods[0];
 
@@ -31,17 +31,17 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
     public IEnumerable<Request> Requests()
     {
         if (!TakesIndex) return [BasicRequest];
-        if (!Reads) return Names.Select(RequestFor);
+        if (!Reads) return IndexNames.Select(RequestFor);
 
         string[] omittedIndex = Path.Contains("{index?}", StringComparison.Ordinal) ? [""] : [];
-        return Names.Concat(NamesForReading).Concat(omittedIndex).Select(RequestFor);
+        return IndexNames.Concat(ReadOnlyIndexNames).Concat(omittedIndex).Select(RequestFor);
     }
 
     public override string ToString() => $"{Method} {Path}";
 
     private Request RequestFor(string index)
     {
-        var path = Placeholder().Replace(Path, match => RouteSamples.Value(this, match.Groups["name"].Value, index));
+        var path = Placeholder().Replace(Path, match => RouteSamples.PlaceholderValue(this, match.Groups["name"].Value, index));
         var segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         var sample = RouteSamples.Of(this);
         return new(Method, $"/{string.Join('/', segments)}{sample.Query}", sample.Body)

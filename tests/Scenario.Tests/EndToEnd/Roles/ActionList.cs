@@ -15,7 +15,7 @@ internal static class ActionList
     public static HashSet<Grant> Parse(IEnumerable<string> lines)
     {
         var grants = new HashSet<Grant>();
-        List<(string Role, string Place)> roleScopes = [];
+        List<(string Role, string Scope)> roleScopes = [];
         foreach (var line in lines)
         {
             var words = line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -28,12 +28,12 @@ internal static class ActionList
             }
 
             var actions = words.Length == 1 ? words : words[1..].Select(suffix => words[0] + suffix);
-            grants.UnionWith(from action in actions from scope in roleScopes select new Grant(scope.Role, scope.Place, action));
+            grants.UnionWith(from action in actions from scope in roleScopes select new Grant(scope.Role, scope.Scope, action));
         }
         return grants;
     }
 
-    private static IEnumerable<(string Role, string Place)> ParseRoleScopes(string word)
+    private static IEnumerable<(string Role, string Scope)> ParseRoleScopes(string word)
     {
         var parts = word.Split('@');
         string[] scopes = parts.Length == 1 ? [Grant.Cluster] : parts[1].Split('+');

@@ -14,13 +14,13 @@ internal static class RoleActionTests
 
     /// <param name="Role">The role's name in <c>actions.txt</c>.</param>
     /// <param name="OwnIndex">An index that the role is meant to use.</param>
-    private sealed record Holder(string Role, string User, string OwnIndex);
+    private sealed record RoleUser(string Role, string User, string OwnIndex);
 
     private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         var actions = await NodeActions.ListAsync(lab);
-        var holders = await HoldersAsync(node);
+        var holders = await RoleUsersAsync(node);
 
         foreach (var role in ReleasedRoles.All)
             await node.MustSendAsync(UserRequests.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
@@ -42,9 +42,9 @@ internal static class RoleActionTests
         return new($"of the {actions.Count} actions of {lab.Settings.ElasticsearchVersion}: {string.Join(", ", counts)}");
     }
 
-    private static async Task<List<Holder>> HoldersAsync(UserRequests node)
+    private static async Task<List<RoleUser>> RoleUsersAsync(UserRequests node)
     {
-        var holders = new List<Holder>();
+        var holders = new List<RoleUser>();
         foreach (var (use, _) in ClusterRoles.All) holders.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
 
         var rolloverAccount = Account.Application("diary").WithPermissions(ApplicationRights.Rollover);
@@ -56,7 +56,7 @@ internal static class RoleActionTests
         return holders;
     }
 
-    private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<Holder> holders, IReadOnlyList<NodeAction> actions)
+    private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<RoleUser> holders, IReadOnlyList<NodeAction> actions)
     {
         var clusterActions = actions.Where(action => action.IsOfCluster).ToList();
         var indexActions = actions.Where(action => !action.IsOfCluster).ToList();
@@ -66,24 +66,29 @@ internal static class RoleActionTests
             var indices = new Dictionary<string, string> { ["own"] = holder.OwnIndex, ["other"] = "billing-1", ["system"] = ".security-7" };
             var request = JsonSerializer.Serialize(new
             {
-                cluster = Names(clusterActions),
-                index = new[] { new { names = indices.Values, privileges = Names(indexActions), allow_restricted_indices = true } },
+                cluster = PrivilegeNames(clusterActions),
+                index = new[]
+                {
+                    new { names = indices.Values, privileges = PrivilegeNames(indexActions), allow_restricted_indices = true }
+                },
             });
             var answer = await node.MustSendAsync(holder.User, $"POST /_security/user/_has_privileges {request}");
 
-            grants.AddRange(Allowed(clusterActions, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
+            grants.AddRange(
+                AllowedActions(clusterActions, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
             foreach (var (scope, index) in indices)
-                grants.AddRange(Allowed(indexActions, answer["index"]![index]!).Select(action => new Grant(holder.Role, scope, action)));
+                grants.AddRange(
+                    AllowedActions(indexActions, answer["index"]![index]!).Select(action => new Grant(holder.Role, scope, action)));
         }
         return grants;
     }
 
     // _has_privileges treats an action name as a prefix, so it returns false if a named privilege grants only that exact action. The
     // request therefore also includes the named privileges.
-    private static IEnumerable<string> Names(List<NodeAction> actions) =>
+    private static IEnumerable<string> PrivilegeNames(List<NodeAction> actions) =>
         actions.SelectMany(action => action.Privileges.Append(action.Name)).Distinct();
 
-    private static IEnumerable<string> Allowed(List<NodeAction> actions, JsonNode answers) =>
+    private static IEnumerable<string> AllowedActions(List<NodeAction> actions, JsonNode answers) =>
         from action in actions
         where action.Privileges.Append(action.Name).Any(name => (bool)answers[name]!)
         select action.Name;
@@ -93,6 +98,6 @@ internal static class RoleActionTests
         group grant.Action by (grant.Role, grant.Scope) into actions
         select $"{actions.Key.Role}@{actions.Key.Scope} {verb}: {string.Join(' ', actions)}";
 
-    private static int Count(List<Grant> grants, Holder holder) =>
+    private static int Count(List<Grant> grants, RoleUser holder) =>
         grants.Where(grant => grant.Role == holder.Role).DistinctBy(grant => grant.Action).Count();
 }

@@ -20,7 +20,7 @@ internal static partial class RoleTests
     /// <summary>The role tests for the next major version, which has more actions. The first test creates the cluster.</summary>
     public static readonly IReadOnlyList<EndToEndTest> OnNextMajor =
     [
-        new("role-cluster-9", $"three nodes of {Lab.NextMajor} form one cluster", RollTests.FirstAsync),
+        new("role-cluster-9", $"three nodes of {Lab.NextMajor} form one cluster", RollTests.FirstDeployAsync),
         .. All.Select(test => test with { Name = $"{test.Name}-9" }),
     ];
 
@@ -46,9 +46,10 @@ internal static partial class RoleTests
 
         var alarmRequests = FindRequests("src/Quorum.Infra/userdata/report.sh", ScriptRequestPattern());
         var documentedRequests = FindRequests("docs/guides/access.md", CurlRequestPattern());
-        string[] usual = ["GET /billing-1", "GET /billing-1/_mapping", "GET /_cat/aliases", "GET /_cluster/stats", "GET /_nodes/stats"];
+        string[] commonRequests =
+            ["GET /billing-1", "GET /billing-1/_mapping", "GET /_cat/aliases", "GET /_cluster/stats", "GET /_nodes/stats"];
         await node.RequireAllowedAsync(metrics, alarmRequests);
-        await node.RequireAllowedAsync(smoke, [.. documentedRequests, .. usual, "GET /_nodes/hot_threads?interval=10ms"]);
+        await node.RequireAllowedAsync(smoke, [.. documentedRequests, .. commonRequests, "GET /_nodes/hot_threads?interval=10ms"]);
         return new($"{deniedRequests.Length} ways to a document are refused; the {alarmRequests.Count} requests of the alarms work");
     }
 
@@ -58,7 +59,7 @@ internal static partial class RoleTests
         node.Leftovers.AddRange(["/store-1", "/store-2", "/store-3", "/billing-3", "/billing-4", "/billing-5", "/billing-6", "/billing-7"]);
         var storeUser = await node.UserAsync(Account.Application("store"));
 
-        string[] usual =
+        string[] commonRequests =
         [
             """PUT /store-1 {"settings":{"number_of_shards":2},"aliases":{"store-day":{"is_write_index":true}}}""",
             """PUT /store-1/_mapping {"properties":{"pages":{"type":"long"}}}""",
@@ -71,7 +72,7 @@ internal static partial class RoleTests
             "POST /store-2/_close", "POST /store-2/_open", "DELETE /store-2",
             """PUT /store-1/_settings {"index.blocks.write":true}""",
         ];
-        await node.RequireAllowedAsync(storeUser, usual);
+        await node.RequireAllowedAsync(storeUser, commonRequests);
 
         string[] deniedRequests =
         [
@@ -90,7 +91,7 @@ internal static partial class RoleTests
 
         await node.UserAsync(Account.Application("store").WithPermissions(ApplicationRights.Rollover));
         await node.RequireAllowedAsync(storeUser, ["POST /store-day/_rollover/store-3"]);
-        return new($"{usual.Length} usual requests work, {deniedRequests.Length} are refused, and rollover works on request");
+        return new($"{commonRequests.Length} usual requests work, {deniedRequests.Length} are refused, and rollover works on request");
     }
 
     private static async Task<EndToEndResult> DeployAsync(Lab lab)

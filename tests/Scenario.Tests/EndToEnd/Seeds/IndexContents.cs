@@ -33,7 +33,7 @@ internal sealed record IndexContents(JsonObject Definition, IReadOnlyList<Dictio
 
         var idsByField = new Dictionary<string, HashSet<string>>
         {
-            [SeededIndex.Secret] = await FindAsync(client, index, """{"match":{"secret":"kept"}}"""),
+            [SeededIndex.ExcludedField] = await FindAsync(client, index, """{"match":{"secret":"kept"}}"""),
         };
         if (client.IsReal)
             idsByField[SeededIndex.VectorField] = await FindAsync(client, index, """{"exists":{"field":"vector"}}""");

@@ -8,8 +8,8 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
 {
     private const string CopyPrefix = "restored-";
 
-    private readonly HashSet<string> _copies = [];
-    private (string Command, string Traces)? _lastUnconfirmedRun;
+    private readonly HashSet<string> _restoredCopies = [];
+    private (string Command, string Fingerprint)? _lastUnconfirmedRun;
 
     public List<string> Violations { get; } = [];
 
@@ -25,14 +25,14 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
 
         var isConfirmed = command.Contains("--confirm", StringComparison.Ordinal);
         _lastUnconfirmedRun = isConfirmed ? null : (command, fingerprint);
-        if (isConfirmed && !lab.Printed.Contains("detached", StringComparison.Ordinal))
+        if (isConfirmed && !lab.Transcript.Contains("detached", StringComparison.Ordinal))
             Violations.Add($"property 2: nothing said to look for a detached volume before {command}");
     }
 
     public async Task CheckFinalStateAsync(BusyClient writer)
     {
         var indexStates = await client.IndexStatesAsync(history.NameMarker);
-        foreach (var (name, before) in history.Before)
+        foreach (var (name, before) in history.BeforeLoss)
         {
             if (!indexStates.TryGetValue(name, out var state))
             {
@@ -57,7 +57,10 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
         var refillSnapshots = snapshots.Select(each => $"{each!["snapshot"]}")
             .Where(name => name.Contains("refill", StringComparison.Ordinal));
-        foreach (var name in indexStates.Keys.Except(history.Before.Keys).Except(_copies).Where(IsUnexpectedIndex).Concat(refillSnapshots))
+        foreach (var name in indexStates.Keys.Except(history.BeforeLoss.Keys)
+            .Except(_restoredCopies)
+            .Where(IsUnexpectedIndex)
+            .Concat(refillSnapshots))
             Violations.Add($"{name} is left behind");
     }
 
@@ -68,16 +71,19 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     {
         var restored = await IndexContents.ReadAsync(client, deletedIndex);
         for (var shard = 0; shard < restored.Shards.Count; shard++)
-            Compare($"property 5: in {deletedIndex}[{shard}],", history.Saved[deletedIndex].Content(shard), restored.Content(shard));
+            Compare(
+                $"property 5: in {deletedIndex}[{shard}],",
+                history.RecoverableContents[deletedIndex].Content(shard),
+                restored.Content(shard));
 
-        foreach (var (name, before) in history.Before.Where(index => index.Key != deletedIndex))
+        foreach (var (name, before) in history.BeforeLoss.Where(index => index.Key != deletedIndex))
         {
             var aliases = before.Definition["aliases"]!.AsObject();
             Compare($"property 4: of {name},", aliases, (await IndexContents.DefinitionAsync(client, name))["aliases"]);
 
             // A rolled-over index may share the alias for reads, but the alias's write index must stay the same.
-            var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
-            foreach (var (alias, current) in shared)
+            var sharedAliases = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
+            foreach (var (alias, current) in sharedAliases)
             {
                 if ($"{current!["is_write_index"]}" != "true")
                     Violations.Add($"property 4: {deletedIndex} has {name}'s alias {alias} again");
@@ -93,7 +99,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     {
         if (!index.StartsWith(".ds-", StringComparison.Ordinal)) return true;
 
-        var earlier = history.Before.Keys.Where(name => history.OwnerOf(name) == history.OwnerOf(index)).ToList();
+        var earlier = history.BeforeLoss.Keys.Where(name => history.OwnerOf(name) == history.OwnerOf(index)).ToList();
         var writeIndex = earlier.Max(StringComparer.Ordinal);
         var wasDamaged = lostShards.Exists(shard => shard.StartsWith($"{writeIndex}[", StringComparison.Ordinal));
         return !wasDamaged || !index.EndsWith($"-{earlier.Count + 1:D6}", StringComparison.Ordinal);
@@ -104,11 +110,11 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         var label = $"{name}[{shard}]";
         if (!lostShards.Contains(label))
         {
-            Compare($"property 1: in the surviving {label},", history.Before[name].Content(shard), after.Content(shard));
+            Compare($"property 1: in the surviving {label},", history.BeforeLoss[name].Content(shard), after.Content(shard));
             return;
         }
 
-        if (!history.Saved.TryGetValue(name, out var saved))
+        if (!history.RecoverableContents.TryGetValue(name, out var saved))
         {
             Outcomes.Add("unsaved");
             Compare($"property 6: in the unsaved {label},", new JsonObject(), after.Content(shard));
@@ -119,7 +125,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         var hasSurvivors = Enumerable.Range(0, after.Shards.Count).Any(other => !lostShards.Contains($"{name}[{other}]"));
         if (!owner.ExcludesFields || !hasSurvivors)
         {
-            Outcomes.Add(owner.GetsOutdated ? "from an outdated copy" : "in place");
+            Outcomes.Add(owner.HasStaleReplica ? "from an outdated copy" : "in place");
             var messagePrefix = $"laws 5 and 6: in the lost {label},";
             Compare(messagePrefix, saved.Content(shard), after.Content(shard), allowsRounding: true);
             return;
@@ -134,7 +140,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
             return;
         }
 
-        _copies.Add(copy);
+        _restoredCopies.Add(copy);
         var copyContents = await IndexContents.ReadAsync(client, copy);
         Compare($"property 6: in {copy}[{shard}],", saved.Content(shard), copyContents.Content(shard));
     }
@@ -150,7 +156,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     {
         const string uuidFilter = "filter_path=*.settings.index.uuid,*.settings.index.history";
         var settings = await client.GetAsync($"/*{history.NameMarker}*/_settings?expand_wildcards=all&{uuidFilter}");
-        var identities = history.Before.Keys.Select(name => settings[name]?["settings"]?["index"])
+        var identities = history.BeforeLoss.Keys.Select(name => settings[name]?["settings"]?["index"])
             .Select(index => $"{index?["uuid"]}/{index?["history"]?["uuid"]}");
         return string.Join(' ', (await client.LostShardsAsync()).Intersect(lostShards).Concat(identities));
     }

@@ -30,7 +30,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
 
     private async Task<string> RunAsync()
     {
-        lab.Begin(TimeLimit);
+        lab.BeginScenario(TimeLimit);
         var slots = await lab.OnClusterAsync(cluster => Task.FromResult(cluster.Infra.Slots));
         var lostSlotIndex = seed % slots.Count;
         using var client = await PlainClient.OpenAsync(lab, (lostSlotIndex + 1) % slots.Count);
@@ -52,7 +52,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         finally
         {
             // A cleanup error must not hide this seed's result. Any leftovers make the next seed fail at its start.
-            lab.Begin(TimeLimit);
+            lab.BeginScenario(TimeLimit);
             await history.ClearAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -61,14 +61,14 @@ internal sealed class RestoreSeed(int seed, Lab lab)
     {
         var lost = await client.LostShardsAsync();
         var properties = new RestoreProperties(lab, client, history, lost);
-        var damaged = history.Before.Keys
+        var damaged = history.BeforeLoss.Keys
             .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
         var writer = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
         var loss = CreateScenario("loss") with
         {
             SetUp = _ => Task.Run(writer.Start),
             RunsOnlyFirstCommand = seed % 3 == 2,
-            BeforeEach = (_, command) => properties.CheckBeforeCommandAsync(command),
+            BeforeEachCommand = (_, command) => properties.CheckBeforeCommandAsync(command),
             FinalChecks = async _ =>
             {
                 await writer.StopAsync();
@@ -88,7 +88,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         Require(properties.Violations is [], string.Join('\n', properties.Violations.Take(MaxShown)));
 
         var outcomes = properties.Outcomes.CountBy(outcome => outcome).Select(outcome => $"{outcome.Value} {outcome.Key}");
-        return $"seed {seed}: {history.Before.Count} indices, {lost.Count} shards lost ({string.Join(", ", outcomes)}), "
+        return $"seed {seed}: {history.BeforeLoss.Count} indices, {lost.Count} shards lost ({string.Join(", ", outcomes)}), "
             + $"{writer.Acknowledged.Count} writes meanwhile"
             + (deleted is null ? "" : $", {deleted} deleted and restored");
     }
@@ -98,7 +98,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
     private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreProperties properties)
     {
         var name = history.Indices
-            .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsNewerThanSnapshot: false })?.First;
+            .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsNewerThanSnapshot: false })?.FirstIndexName;
         if (name is null || properties.Violations.Count > 0) return null;
 
         var deletion = CreateScenario("deletion") with
@@ -112,5 +112,5 @@ internal sealed class RestoreSeed(int seed, Lab lab)
     }
 
     private FailureScenario CreateScenario(string nameSuffix) =>
-        new($"seed-{seed}-{nameSuffix}", Description, _ => Task.CompletedTask) { Documents = [] };
+        new($"seed-{seed}-{nameSuffix}", Description, _ => Task.CompletedTask) { ExpectedDocuments = [] };
 }

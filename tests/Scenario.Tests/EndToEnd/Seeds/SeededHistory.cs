@@ -22,10 +22,10 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     public List<SeededIndex> Indices { get; private set; } = [];
 
     /// <summary>The recoverable content of each concrete index, from its newest snapshot or from its stale replica.</summary>
-    public Dictionary<string, IndexContents> Saved { get; } = [];
+    public Dictionary<string, IndexContents> RecoverableContents { get; } = [];
 
     /// <summary>The content of each concrete index just before the volume was lost.</summary>
-    public Dictionary<string, IndexContents> Before { get; } = [];
+    public Dictionary<string, IndexContents> BeforeLoss { get; } = [];
 
     public HashSet<string> Closed { get; } = [];
 
@@ -37,13 +37,13 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
         Indices = SeededIndex.Of(seed, _random);
         var initialIndices = Indices.FindAll(index => !index.IsNewerThanSnapshot);
         await CreateAsync(initialIndices);
-        await RecordAsync(Saved, initialIndices);
+        await RecordAsync(RecoverableContents, initialIndices);
         await lab.MustAsync("Snapshot");
 
         await WriteAsync(initialIndices);
         foreach (var index in initialIndices) await RollOverOrMoveAliasAsync(index);
         await WriteAsync(initialIndices);
-        await SaveHourlyAsync(initialIndices.FindAll(index => index.IsSavedHourly));
+        await TakeHourlySnapshotsAsync(initialIndices.FindAll(index => index.HasHourlySnapshot));
 
         await CreateAsync(Indices.FindAll(index => index.IsNewerThanSnapshot));
         await WriteAsync(initialIndices);
@@ -60,8 +60,8 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
         foreach (var stream in Indices.Where(index => index.Naming == Naming.DataStream))
         {
             await PutTemplateAsync(stream, new() { ["settings"] = new JsonObject { ["number_of_replicas"] = 1 } });
-            var (isRolled, text) = await client.TrySendAsync("POST", $"/{stream.Name}/_rollover", null);
-            if (isRolled) kept.Add($"{JsonNode.Parse(text)!["new_index"]}");
+            var (isRolledOver, text) = await client.TrySendAsync("POST", $"/{stream.Name}/_rollover", null);
+            if (isRolledOver) kept.Add($"{JsonNode.Parse(text)!["new_index"]}");
         }
 
         foreach (var index in (await client.IndexStatesAsync(NameMarker)).Keys.Except(kept))
@@ -79,7 +79,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
                     new JsonObject { [index.Name] = alias, [$"{index.Name}-all"] = new JsonObject() };
 
             if (index.Naming == Naming.DataStream) await PutTemplateAsync(index, definition);
-            else await client.SendAsync("PUT", $"/{index.First}", definition);
+            else await client.SendAsync("PUT", $"/{index.FirstIndexName}", definition);
         }
 
         await WriteAsync(indices);
@@ -149,24 +149,24 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
         await client.SendAsync("PUT", $"/{next}", (index with { Replicas = 1 }).Definition(lostSlot));
         await client.SendAsync("POST", "/_aliases", $$$"""
             {"actions":[
-              {"remove":{"index":"{{{index.First}}}","alias":"{{{index.Name}}}"}},
+              {"remove":{"index":"{{{index.FirstIndexName}}}","alias":"{{{index.Name}}}"}},
               {"add":{"index":"{{{next}}}","alias":"{{{index.Name}}}"}}]}
             """);
     }
 
     /// <summary>Takes the snapshots that a team's own SLM policies would take, because the test nodes do not run policies.</summary>
-    private async Task SaveHourlyAsync(List<SeededIndex> indices)
+    private async Task TakeHourlySnapshotsAsync(List<SeededIndex> indices)
     {
         await client.UntilGreenAsync();
-        var names = await RecordAsync(Saved, indices);
+        var names = await RecordAsync(RecoverableContents, indices);
         var streams = indices.Where(index => index.Naming == Naming.DataStream).Select(stream => stream.Name);
-        await SaveAsync("hourly", [.. names.Where(name => name[0] != '.'), .. streams]);
-        if (_random.Next(2) == 0) await SaveAsync("empty", []);
+        await SnapshotAsync("hourly", [.. names.Where(name => name[0] != '.'), .. streams]);
+        if (_random.Next(2) == 0) await SnapshotAsync("empty", []);
 
-        Task SaveAsync(string policy, string[] saved) =>
+        Task SnapshotAsync(string policy, string[] snapshotIndices) =>
             client.SendAsync("PUT", $"/_snapshot/quorum/{policy}-{seed}?wait_for_completion=true", new JsonObject
             {
-                ["indices"] = string.Join(',', saved.DefaultIfEmpty("-*")),
+                ["indices"] = string.Join(',', snapshotIndices.DefaultIfEmpty("-*")),
                 ["include_global_state"] = false,
                 ["metadata"] = new JsonObject { ["policy"] = policy },
             });
@@ -191,9 +191,9 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     private async Task LoseVolumeAsync()
     {
         await client.UntilGreenAsync();
-        var outdated = Indices.FindAll(index => index.GetsOutdated);
-        await RecordAsync(Before, Indices);
-        foreach (var name in Before.Keys.Where(name => OwnerOf(name).IsClosed))
+        var outdated = Indices.FindAll(index => index.HasStaleReplica);
+        await RecordAsync(BeforeLoss, Indices);
+        foreach (var name in BeforeLoss.Keys.Where(name => OwnerOf(name).IsClosed))
         {
             await client.SendAsync("POST", $"/{name}/_close?wait_for_active_shards=1");
             Closed.Add(name);
@@ -202,7 +202,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
         await client.UntilGreenAsync();
         if (outdated is [var stale])
         {
-            Saved[stale.Name] = Before[stale.Name];
+            RecoverableContents[stale.Name] = BeforeLoss[stale.Name];
             await lab.LeaveOutdatedCopyAsync(stale.Name, () => WriteAsync(outdated));
             return;
         }

@@ -9,7 +9,7 @@ internal enum Naming { Plain, MovedAlias, RolledOver, DataStream }
 /// <param name="Name">What clients write to: an index, an alias or a data stream.</param>
 internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int Replicas)
 {
-    public const string Secret = "secret", VectorField = "vector";
+    public const string ExcludedField = "secret", VectorField = "vector";
 
     private const int IndicesPerSeed = 9;
 
@@ -29,13 +29,13 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
     public bool IsNewerThanSnapshot { get; init; }
 
     /// <summary>True if a team's own snapshot policy has saved the index since the last full snapshot.</summary>
-    public bool IsSavedHourly { get; init; }
+    public bool HasHourlySnapshot { get; init; }
 
     /// <summary>True if the replica misses the last writes, and the primary is then lost.</summary>
-    public bool GetsOutdated { get; init; }
+    public bool HasStaleReplica { get; init; }
 
     /// <summary>The name of the first concrete index. For a data stream, Elasticsearch chooses that name instead.</summary>
-    public string First => Naming switch
+    public string FirstIndexName => Naming switch
     {
         Naming.MovedAlias => $"{Name}-v1",
         Naming.RolledOver => $"{Name}-000001",
@@ -46,7 +46,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
     {
         var indices = Enumerable.Range(0, IndicesPerSeed).Select(number => Generate($"seed{seed}-{number}", random)).ToList();
         var outdated =
-            new SeededIndex($"seed{seed}-stale", Naming.Plain, Shards: 1, Replicas: 1) { GetsOutdated = true };
+            new SeededIndex($"seed{seed}-stale", Naming.Plain, Shards: 1, Replicas: 1) { HasStaleReplica = true };
         if (random.Next(3) == 0) indices.Add(outdated);
         return indices;
     }
@@ -58,17 +58,17 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
         var settings = new JsonObject
         {
             ["number_of_shards"] = Shards,
-            ["number_of_replicas"] = GetsOutdated ? 0 : Replicas,
+            ["number_of_replicas"] = HasStaleReplica ? 0 : Replicas,
             ["routing.rebalance.enable"] = "none",
             ["max_result_window"] = 5000,
         };
-        if (Shards == 1 && (Replicas == 0 || GetsOutdated)) settings["routing.allocation.require._name"] = slot;
+        if (Shards == 1 && (Replicas == 0 || HasStaleReplica)) settings["routing.allocation.require._name"] = slot;
 
-        var properties = new JsonObject { [Secret] = new JsonObject { ["type"] = "text" } };
+        var properties = new JsonObject { [ExcludedField] = new JsonObject { ["type"] = "text" } };
         if (HasVectors) properties[VectorField] = new JsonObject { ["type"] = "dense_vector", ["dims"] = 3 };
 
         var mappings = new JsonObject { ["properties"] = properties };
-        if (ExcludesFields) mappings["_source"] = new JsonObject { ["excludes"] = new JsonArray(Secret, VectorField) };
+        if (ExcludesFields) mappings["_source"] = new JsonObject { ["excludes"] = new JsonArray(ExcludedField, VectorField) };
         if (HasRouting) mappings["_routing"] = new JsonObject { ["required"] = true };
         return new() { ["settings"] = settings, ["mappings"] = mappings };
     }
@@ -81,7 +81,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
             ["title"] = $"Gödel \"{random.Next()}\"\n第{random.Next(100)}",
             ["count"] = random.NextInt64(),
             ["by"] = new JsonObject { ["tags"] = new JsonArray("a", $"b{random.Next(9)}"), ["absent"] = null },
-            [Secret] = "kept",
+            [ExcludedField] = "kept",
         };
         if (HasVectors)
             document[VectorField] = new JsonArray(random.NextSingle() + 1, random.NextSingle(), -random.NextSingle());
@@ -102,7 +102,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
             HasExternalVersions = OneIn(2) && !isStream,
             HasRouting = OneIn(3) && !isStream,
             IsNewerThanSnapshot = OneIn(9),
-            IsSavedHourly = OneIn(3),
+            HasHourlySnapshot = OneIn(3),
         };
 
         bool OneIn(int odds) => random.Next(odds) == 0;

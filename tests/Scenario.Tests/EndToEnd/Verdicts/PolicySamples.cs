@@ -44,9 +44,9 @@ internal sealed class PolicySamples(RandomChoices random)
     private JsonObject Phase(string mainAction, string optionalActions)
     {
         var actions = new JsonObject();
-        if (random.Percent(80)) actions[mainAction] = Action(mainAction);
-        foreach (var name in optionalActions.Split(' ').Where(_ => random.Percent(15))) actions[name] = Action(name);
-        if (random.Percent(2)) actions[random.Pick(["rollover", "delete", "force_merge"])] = new JsonObject();
+        if (random.WithChance(80)) actions[mainAction] = Action(mainAction);
+        foreach (var name in optionalActions.Split(' ').Where(_ => random.WithChance(15))) actions[name] = Action(name);
+        if (random.WithChance(2)) actions[random.Pick(["rollover", "delete", "force_merge"])] = new JsonObject();
 
         return random.Object(("min_age", 60, random.Time), ("actions", 99, () => actions));
     }

@@ -7,21 +7,21 @@ internal sealed class RandomChoices(int seed)
 {
     private readonly Random _random = new(seed);
 
-    public bool Percent(int percent) => _random.Next(100) < percent;
+    public bool WithChance(int percent) => _random.Next(100) < percent;
 
     public T Pick<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
 
     /// <summary>Returns a normal value most of the time, so that a definition rarely has two mistakes where one hides the other.</summary>
     public JsonNode? Value(string usualValues, string unusualValues)
     {
-        var choices = Percent(10) ? unusualValues : usualValues;
+        var choices = WithChance(10) ? unusualValues : usualValues;
         return JsonNode.Parse(Pick(choices.Split(" | ")).Replace('\'', '"'));
     }
 
     /// <summary>Returns an object that includes each field with the given probability, in percent.</summary>
     public JsonObject Object(params (string Name, int Chance, Func<JsonNode?> Value)[] fields)
     {
-        var chosen = fields.Where(field => Percent(field.Chance)).ToList();
+        var chosen = fields.Where(field => WithChance(field.Chance)).ToList();
         return new(chosen.Select(field => KeyValuePair.Create(field.Name, field.Value())));
     }
 

@@ -15,18 +15,18 @@ internal sealed class SettingSamples(RandomChoices random, JsonObject defaults)
 
     public JsonObject Settings()
     {
-        if (random.Percent(10)) return Watermarks();
+        if (random.WithChance(10)) return Watermarks();
 
         var name = random.Pick(_names);
-        if (random.Percent(5)) return new() { [name + random.Pick(["s", ".more"])] = 1 };
+        if (random.WithChance(5)) return new() { [name + random.Pick(["s", ".more"])] = 1 };
 
-        var value = random.Percent(50) ? defaults[name]?.DeepClone() : random.Value(MixedValues, MixedValues);
+        var value = random.WithChance(50) ? defaults[name]?.DeepClone() : random.Value(MixedValues, MixedValues);
         return new() { [name] = value };
     }
 
     private JsonObject Watermarks()
     {
-        var isInBytes = random.Percent(30);
+        var isInBytes = random.WithChance(30);
         var values = isInBytes ? "'20gb' | '10gb' | '5gb'" : "'80%' | '88%' | 0.92 | '97%'";
         var settings = random.Object(
             (Watermark + "high", 70, Threshold),

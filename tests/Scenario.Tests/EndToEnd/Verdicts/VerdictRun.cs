@@ -26,11 +26,11 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     public List<string> Differences { get; } = [];
 
     /// <summary>Settings that the node rejects, but that Plan accepts because Quorum has no description of them.</summary>
-    public List<string> LeftToDeploy { get; } = [];
+    public List<string> RefusedOnlyByDeploy { get; } = [];
 
     public string Summary =>
         $"{_counts.Values.Sum(count => count.Generated)} definitions, {Differences.Count} verdicts differ, "
-        + $"and {LeftToDeploy.Count} more of settings without a list, which Deploy refuses before the roll; "
+        + $"and {RefusedOnlyByDeploy.Count} more of settings without a list, which Deploy refuses before the roll; "
         + string.Join(
             ", ", _counts.Select(each => $"{each.Key} {each.Value.Generated} ({each.Value.Refused} refused)"));
 
@@ -82,7 +82,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
         if (changes is not null && nodeError is not null && settings.All(setting => validators.CannotValidate(setting.Key)))
         {
             planError = await validators.ValidateBeforeRollAsync(changes);
-            if (planError is not null) LeftToDeploy.Add(planError);
+            if (planError is not null) RefusedOnlyByDeploy.Add(planError);
         }
 
         Record(Kind.Setting.Folder, settings, planError, nodeError);

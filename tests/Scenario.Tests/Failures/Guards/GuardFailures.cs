@@ -8,18 +8,18 @@ namespace Quorum.Scenarios.Failures.Guards;
 internal static class GuardFailures
 {
     private const string PinSetting = "index.routing.allocation.require._name";
-    private const string Change = "indices.recovery.max_bytes_per_sec: 74mb";
+    private const string ChangedSetting = "indices.recovery.max_bytes_per_sec: 74mb";
 
     public static readonly FailureScenario[] All =
     [
         new("clone-behind", "a slot is stopped, and the clone on call is a commit behind", StaleClone.SetUpAsync)
         {
-            Prints = ["problem: es-b1 stopped", "StartSlots +Changed"],
+            ExpectedOutput = ["problem: es-b1 stopped", "StartSlots +Changed"],
             FinalChecks = StaleClone.RemoveWithConsentAsync,
         },
         new("runner-suspended", "a runner wakes beside a second one", SuspendedRunner.ResumeDuringAnotherRunAsync)
         {
-            NeedsProcess = "a thread that stands still",
+            WhyNeedsProcess = "a thread that stands still",
             OnRealNodes = true,
         },
         new("password-and-flag-lost", "elastic-password and bootstrapped are deleted", async lab =>
@@ -29,39 +29,39 @@ internal static class GuardFailures
             foreach (var command in (string[])["RefreshInstances", "RotateSecrets"])
                 Require(!(await lab.RunAsync(command)).Succeeded, $"{command} would stop a slot that cannot start");
 
-            lab.SetNodeSetting(Change);
+            lab.SetNodeSetting(ChangedSetting);
         })
         {
             OnRealNodes = true,
             FirstCommand = "Deploy",
-            Prints = ["bootstrapped: restored from the cluster's UUID", "3 slots rolled"],
-            NeverPrints = ["somebody", "there is no data yet", "first deployment"],
+            ExpectedOutput = ["bootstrapped: restored from the cluster's UUID", "3 slots rolled"],
+            ForbiddenOutput = ["somebody", "there is no data yet", "first deployment"],
             FinalChecks = lab => ParameterLosses.RequireHealthyAsync(lab, "in the end"),
         },
         new("each-parameter-lost", "each SSM parameter is deleted in turn", ParameterLosses.RunEachAsync)
         {
-            IsLong = true,
+            IsSlow = true,
             Parameters =
             [
                 ("Kibana", "true"), ("ElasticsearchVersion", "9.5.3"), ("AllowVersions", "time-series-divergence-9.5"),
             ],
-            NeverPrints = ["The cluster refuses the password", "there is no data yet"],
+            ForbiddenOutput = ["The cluster refuses the password", "there is no data yet"],
         },
         new("pinned-index", "an index is pinned to one node for a shrink, and somebody deploys", PinAndDeployAsync)
         {
-            ByHand = [(PinSetting, lab => PinAsync(lab, "null"))],
+            ManualSteps = [(PinSetting, lab => PinAsync(lab, "null"))],
             FirstCommand = "Deploy",
-            Prints = [$"halted: some shard copies of books .*{PinSetting}=es-a1", "--skip-rules copies-return", "3 slots rolled"],
+            ExpectedOutput = [$"halted: some shard copies of books .*{PinSetting}=es-a1", "--skip-rules copies-return", "3 slots rolled"],
         },
         new("pinned-in-a-roll", "a roll was interrupted, and a pinned index keeps copies away", PinInARollAsync)
         {
-            ByHand = [(PinSetting, lab => PinAsync(lab, "null"))],
-            Prints = [$"problem: .*books.*\nwhy: .*{PinSetting}=es-a1"],
+            ManualSteps = [(PinSetting, lab => PinAsync(lab, "null"))],
+            ExpectedOutput = [$"problem: .*books.*\nwhy: .*{PinSetting}=es-a1"],
         },
         new("start-beside-lost-shard", "Deploy starts a stopped slot while a shard is lost", StartWithLostShardAsync)
         {
-            Prints = [@"shard \[notes\]\[\d\] is lost", "RestoreData"],
-            Documents = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
+            ExpectedOutput = [@"shard \[notes\]\[\d\] is lost", "RestoreData"],
+            ExpectedDocuments = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
         },
     ];
 
@@ -82,7 +82,7 @@ internal static class GuardFailures
     private static async Task PinAndDeployAsync(Lab lab)
     {
         await PinToOneNodeAsync(lab);
-        lab.SetNodeSetting(Change);
+        lab.SetNodeSetting(ChangedSetting);
 
         var refused = await lab.RunAsync("Deploy", interruptAt: "stop es-");
         Require(!refused.Output.Contains("stop es-", StringComparison.Ordinal), "a slot was stopped");
@@ -91,7 +91,7 @@ internal static class GuardFailures
     private static async Task PinInARollAsync(Lab lab)
     {
         await PinToOneNodeAsync(lab);
-        lab.SetNodeSetting(Change);
+        lab.SetNodeSetting(ChangedSetting);
         await lab.RunAsync("Deploy --skip-rules copies-return", interruptAt: "has an unassigned copy");
 
         var resumed = await lab.RunAsync("Deploy");

@@ -14,7 +14,7 @@ namespace Quorum.Scenarios.Failures.Guards;
 /// </summary>
 internal static partial class ParameterLosses
 {
-    private static readonly FailureScenario FromStatus = new("", "", _ => Task.CompletedTask);
+    private static readonly FailureScenario StatusOnlyScenario = new("", "", _ => Task.CompletedTask);
 
     /// <summary>
     /// Matches the parts of a name that vary within one kind of parameter: slot, generation, time, or a user's -a or -b suffix.
@@ -93,14 +93,14 @@ internal static partial class ParameterLosses
     private static async Task RunAsync(Lab lab, string name, SortedDictionary<string, string> before)
     {
         await DeleteAsync(lab, name);
-        var followed = await new SimulatedOperator(lab, FromStatus).FollowAdviceAsync();
+        var followed = await new SimulatedOperator(lab, StatusOnlyScenario).FollowAdviceAsync();
         var phase = $"after {string.Join(" → ", followed)}";
         await RequireHealthyAsync(lab, phase);
 
         var after = await ValuesAsync(lab);
         var isNew = after.TryGetValue(name, out var value) && value != before[name];
-        var hasAgreed = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
-        Require(!isNew || hasAgreed || !KeyMaterialPattern.IsMatch(name), $"{phase}, it has an invented value");
+        var usedAllow = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
+        Require(!isNew || usedAllow || !KeyMaterialPattern.IsMatch(name), $"{phase}, it has an invented value");
 
         // Quorum does not recreate the CA's key, because the manual allows deleting it. Restore the key, so that only one parameter is
         // missing at a time.
@@ -113,11 +113,14 @@ internal static partial class ParameterLosses
     {
         var values = await ValuesAsync(lab);
         var ca = values.Keys.Single(IsCa);
-        var trusted = $"{lab.Settings.ParameterPath}/ca-certificate";
+        var caParameter = $"{lab.Settings.ParameterPath}/ca-certificate";
         await DeleteAsync(lab, ca);
-        await DeleteAsync(lab, trusted);
+        await DeleteAsync(lab, caParameter);
 
-        var scenario = FromStatus with { ByHand = [("copy the matching file (ca.crt", _ => ReapplyAsync(lab, trusted, values[trusted]))] };
+        var scenario = StatusOnlyScenario with
+        {
+            ManualSteps = [("copy the matching file (ca.crt", _ => ReapplyAsync(lab, caParameter, values[caParameter]))]
+        };
         await new SimulatedOperator(lab, scenario).FollowAdviceAsync();
         Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
     }
@@ -162,8 +165,8 @@ internal static partial class ParameterLosses
     {
         using var aws = new AwsClients(lab.Settings);
         var store = new SecretStore(aws.Ssm, new());
-        var isPlain = UnencryptedPattern.IsMatch(name);
-        if (isPlain) await store.WriteAsync(name, value, overwrite: true, lab.Cancellation);
+        var isUnencrypted = UnencryptedPattern.IsMatch(name);
+        if (isUnencrypted) await store.WriteAsync(name, value, overwrite: true, lab.Cancellation);
         else await store.WriteSecretAsync(name, value, overwrite: true, lab.Cancellation);
     }
 

@@ -5,7 +5,7 @@ namespace Quorum.Scenarios.Failures.Guards;
 /// <summary>A checkout that is one commit behind. The missing commit added three slots, a user, a pipeline and Kibana.</summary>
 internal static class StaleClone
 {
-    private static readonly string[] Removed = ["es-a2, es-b2, es-c2", "Kibana"];
+    private static readonly string[] RemovedResources = ["es-a2, es-b2, es-c2", "Kibana"];
     private static readonly string[] RemovedDefinitions = ["user shop", "ingest pipeline tidy"];
 
     public static async Task SetUpAsync(Lab lab)
@@ -22,9 +22,9 @@ internal static class StaleClone
 
         lab.Git("reset", "--hard", "HEAD~1");
         foreach (var command in (string[])["Deploy", "Deploy --dry-run", "RollService", "Deploy --confirm other"])
-            RequireRefusal(await lab.RunAsync(command), [.. Removed, .. RemovedDefinitions]);
-        RequireRefusal(await lab.RunAsync("ProvisionInfra"), Removed);
-        RequireRefusal(await lab.RunAsync("Plan"), [.. Removed, .. RemovedDefinitions, "Deploy would be refused"]);
+            RequireRefusal(await lab.RunAsync(command), [.. RemovedResources, .. RemovedDefinitions]);
+        RequireRefusal(await lab.RunAsync("ProvisionInfra"), RemovedResources);
+        RequireRefusal(await lab.RunAsync("Plan"), [.. RemovedResources, .. RemovedDefinitions, "Deploy would be refused"]);
 
         await lab.MustAsync("Snapshot");
         var restored = await lab.MustAsync("RestoreData --restore-features global-state");

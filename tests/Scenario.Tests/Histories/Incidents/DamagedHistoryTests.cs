@@ -15,9 +15,9 @@ public sealed class DamagedHistoryTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Damage_BeforeAndAfterARollback_NeitherBlocksNorEndsIt(string record)
     {
-        Damage(record);
+        CorruptParameter(record);
         await Lab.MustAsync("Rollback");
-        Damage(record);
+        CorruptParameter(record);
 
         Assert.Contains("the nodes were rolled back", await DeployAsync());
 
@@ -33,7 +33,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
     public async Task Damage_OfOneCopyAfterARestart_DoesNotBlockRollback(string copy)
     {
         await Lab.MustAsync("Restart --slot-to-restart es-a1");
-        Damage(copy);
+        CorruptParameter(copy);
 
         await Lab.MustAsync("Rollback");
 
@@ -64,11 +64,11 @@ public sealed class DamagedHistoryTests : IncidentScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
         var history = StoredHistory.Of(stored.Record, writes: 0) with { Entries = null };
-        var pointer = await new HistoryStore(context.Records).WriteAsync(history, stored.Fields.History, Lab.Cancellation);
-        Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Fields with { History = pointer }));
+        var pointer = await new HistoryStore(context.Records).WriteAsync(history, stored.Legacy.History, Lab.Cancellation);
+        Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Legacy with { History = pointer }));
     }
 
-    private void Damage(string record)
+    private void CorruptParameter(string record)
     {
         var parameters = Lab.World.Get<ParameterStore>();
         foreach (var parameter in parameters.All.Where(each => $"{each.Name}/".Contains($"{record}/")).ToList())

@@ -32,19 +32,19 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
 
         for (var incident = 0; incident < incidents; incident++)
         {
-            lab.Begin(TimeSpan.FromHours(6));
+            lab.BeginScenario(TimeSpan.FromHours(6));
             await PushAsync(breaksConfig: false);
             await DeployAsync();
 
-            var good = DeclaredValues;
+            var goodValues = DeclaredValues;
             var breaksConfig = OneIn(3);
             await PushAsync(breaksConfig);
             var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
             Require(deployment.Succeeded != breaksConfig, "the deployment had an unexpected result");
 
-            await RollBackAsync(good);
+            await RollBackAsync(goodValues);
             lab.Git("revert", "--no-commit", "HEAD");
-            _declaredByCommit[lab.Commit("Revert the last push")[..8]] = good;
+            _declaredByCommit[lab.Commit("Revert the last push")[..8]] = goodValues;
             await DeployAsync();
         }
     }
@@ -53,10 +53,12 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
     {
         var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
         Require(deployment.Succeeded, "a good commit was not deployed");
-        Require(Differing(DeclaredValues) is [], $"a successful deployment did not apply {string.Join(", ", Differing(DeclaredValues))}");
+        Require(
+            DifferingAspects(DeclaredValues) is [],
+            $"a successful deployment did not apply {string.Join(", ", DifferingAspects(DeclaredValues))}");
     }
 
-    private async Task RollBackAsync(Dictionary<Aspect, string> good)
+    private async Task RollBackAsync(Dictionary<Aspect, string> goodValues)
     {
         var dryRun = await lab.RunAsync("Rollback --dry-run");
         if (!dryRun.Succeeded)
@@ -71,9 +73,11 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         var rollback = await CheckAsync(await lab.RunAsync("Rollback"));
         Require(rollback.Succeeded, "Rollback failed");
         var notUndone = Regex.Match(rollback.Output, "did not undo.*").Value;
-        foreach (var aspect in Differing(good))
+        foreach (var aspect in DifferingAspects(goodValues))
         {
-            Require(!Aspect.NodeAspects.Contains(aspect), $"Rollback left {aspect} at '{_actual[aspect]}' instead of '{good[aspect]}'");
+            Require(
+                !Aspect.NodeAspects.Contains(aspect),
+                $"Rollback left {aspect} at '{_actual[aspect]}' instead of '{goodValues[aspect]}'");
             Require(aspect.IsNamedIn(notUndone), $"Rollback does not say that it did not undo {aspect}");
         }
     }
@@ -82,7 +86,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
     {
         var before = _actual;
         _actual = await ActualCluster.ReadAsync(lab);
-        await CheckHistoryAsync(changed: Differing(before));
+        await CheckHistoryAsync(changed: DifferingAspects(before));
         await CheckStatusAsync();
         return run;
     }
@@ -121,14 +125,14 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         var (commit, notes) = (deployed.Groups[1].Value, deployed.Groups[2].Value);
         if (notes.Contains("only partly deployed")) return;
 
-        foreach (var aspect in Differing(_declaredByCommit[commit]))
+        foreach (var aspect in DifferingAspects(_declaredByCommit[commit]))
             Require(aspect.IsNamedIn(notes), $"Status names commit {commit}, but {aspect} is '{_actual[aspect]}'");
     }
 
     private async Task<List<string>> HistoryAsync() =>
         [.. Regex.Matches((await lab.MustAsync("History")).Output, @"(?m)^\d+ .*(\n {7}.*)*").Select(entry => entry.Value)];
 
-    private List<Aspect> Differing(Dictionary<Aspect, string> other) => [.. other.Except(_actual).Select(each => each.Key)];
+    private List<Aspect> DifferingAspects(Dictionary<Aspect, string> other) => [.. other.Except(_actual).Select(each => each.Key)];
 
     private async Task PushAsync(bool breaksConfig)
     {
@@ -166,7 +170,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
             return $"{3 * perZone}";
         }
 
-        return Aspect.NodeAspects.Contains(aspect) ? Configure(aspect) : Toggle(aspect.Pattern.Split(' ')[1], bool.Parse(value));
+        return Aspect.NodeAspects.Contains(aspect) ? Configure(aspect) : ToggleUser(aspect.Pattern.Split(' ')[1], bool.Parse(value));
     }
 
     private string Configure(Aspect setting)
@@ -176,7 +180,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         return value;
     }
 
-    private string Toggle(string user, bool isEnabled)
+    private string ToggleUser(string user, bool isEnabled)
     {
         if (isEnabled) _team.RemoveUser(user);
         else _team.AddUser(user);

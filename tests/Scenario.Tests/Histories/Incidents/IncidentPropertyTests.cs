@@ -18,11 +18,11 @@ public sealed class IncidentPropertyTests
 
     private static async Task RunAsync(int number, int incidents)
     {
-        await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
+        await using var lab = await Lab.OpenAsync(SimulatedTeam.StartShape);
         var testCase = new IncidentCase(lab, new SeededRandom(SampleSeed.Value).Fork($"incidents {number}"));
 
         var failure = await Record.ExceptionAsync(() => testCase.RunAsync(incidents));
 
-        Assert.True(failure is null, $"{failure}\n{lab.Printed}");
+        Assert.True(failure is null, $"{failure}\n{lab.Transcript}");
     }
 }

@@ -5,8 +5,10 @@ public abstract class IncidentScenario : LabScenario
 {
     internal const string Confirm = $"--confirm {Lab.ClusterName}";
 
-    /// <summary>The cluster of <see cref="SimulatedTeam.Start"/> after deployment 4, which has set the recovery speed to 70mb.</summary>
-    internal static readonly Shape WithChangedSetting = SimulatedTeam.Start.Then("with a changed setting", async lab =>
+    /// <summary>
+    /// The cluster of <see cref="SimulatedTeam.StartShape"/> after deployment 4, which has set the recovery speed to 70mb.
+    /// </summary>
+    internal static readonly Shape WithChangedSetting = SimulatedTeam.StartShape.Then("with a changed setting", async lab =>
     {
         await new SimulatedTeam(lab).PushAsync(() => lab.ConfigureRecovery("70mb"));
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);

@@ -84,7 +84,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     public async Task Command_KilledAfterEachWrite_LosesNoEntryAndHidesNoChange(string command)
     {
         await Team.PushAsync((Action)LengthenTheQueue + (() => Team.RemoveUser("bob")) + (() => Team.SetRetention(days: 30)));
-        var earlier = await OutputOfAsync("History");
+        var earlierHistory = await OutputOfAsync("History");
         var before = await ActualCluster.ReadAsync(Lab);
         var state = await Lab.SaveAsync();
 
@@ -99,12 +99,12 @@ public sealed class TruthfulHistoryTests : IncidentScenario
             await Lab.StartSlotsAsync("es-a1", "es-b1", "es-c1");
             await Lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster));
             var history = await OutputOfAsync("History");
-            Assert.Contains(earlier, history);
+            Assert.Contains(earlierHistory, history);
 
-            var claims = history[..history.IndexOf(earlier, StringComparison.Ordinal)].Split('\n');
+            var newHistoryLines = history[..history.IndexOf(earlierHistory, StringComparison.Ordinal)].Split('\n');
             foreach (var (aspect, value) in await ActualCluster.ReadAsync(Lab))
             {
-                var claim = claims.LastOrDefault(aspect.IsNamedIn) ?? "not applied";
+                var claim = newHistoryLines.LastOrDefault(aspect.IsNamedIn) ?? "not applied";
                 if (claim.Contains("possibly applied")) continue;
 
                 Assert.True(claim.Contains("not applied") == (value == before[aspect]), $"Write {write}: {aspect} is {value}.\n{history}");

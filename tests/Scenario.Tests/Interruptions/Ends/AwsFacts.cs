@@ -23,7 +23,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts
     /// <summary>
     /// Each service's current revision, plus earlier revisions that differ from it only by a restart. None of them is a rollback target.
     /// </summary>
-    private readonly HashSet<(string Slot, string Number)> _present = [];
+    private readonly HashSet<(string Slot, string Number)> _currentRevisions = [];
 
     public async Task AddAsync(Dictionary<string, string> parameters)
     {
@@ -64,7 +64,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts
         {
             var revisions = $"{previous}".Split('<');
             var wouldRollBack = touched.Contains(slot) || revisions is [_, _];
-            if (wouldRollBack && !_present.Contains((slot, revisions[0]))) facts.Add($"the way back of {slot}", revisions[0]);
+            if (wouldRollBack && !_currentRevisions.Contains((slot, revisions[0]))) facts.Add($"the way back of {slot}", revisions[0]);
         }
     }
 
@@ -98,14 +98,14 @@ internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts
     private async Task AddRestartAsync(EcsClusterReader ecs, string slot, string arn)
     {
         var current = (await ecs.DefinitionAsync(arn, CancellationToken.None))!;
-        _present.Add((slot, $"{current.Revision}"));
+        _currentRevisions.Add((slot, $"{current.Revision}"));
         if (TaskDefinitionContent.RestartOf(current) is null) return;
 
         facts.Add($"the revision of {slot}", "made by Restart");
         for (var number = 1; number < current.Revision; number++)
         {
             var former = await ecs.DefinitionAsync($"{current.Family}:{number}", CancellationToken.None);
-            if (former is not null && TaskDefinitionContent.OnlyRestarts(former, current)) _present.Add((slot, $"{number}"));
+            if (former is not null && TaskDefinitionContent.OnlyRestarts(former, current)) _currentRevisions.Add((slot, $"{number}"));
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class Facts
         }
         catch (HttpRequestException error)
         {
-            var printed = lab.Printed;
+            var printed = lab.Transcript;
             throw new GuaranteeViolatedException($"the cluster is unreadable: {error.Message}\n\n{printed}");
         }
         return facts;

@@ -25,7 +25,7 @@ public sealed class WriterPropertyTests
         select new TheoryDataRow<string>(row.Item.Name).WithTrait(Tier.Name, tier);
 
     /// <summary>For each commit, CI tests data streams and one other kind of write target.</summary>
-    public static IEnumerable<TheoryDataRow<string, int, string>> Losses =>
+    public static IEnumerable<TheoryDataRow<string, int, string>> LostShardCases =>
         from naming in Enum.GetValues<Naming>()
         from shards in new[] { 1, 3 }
         from rolloverTiming in new[] { "never", "before", "after" }
@@ -48,7 +48,7 @@ public sealed class WriterPropertyTests
 
     /// <param name="rolloverTiming">Whether the rollover happens before the snapshot, after it, or never.</param>
     [Theory]
-    [MemberData(nameof(Losses))]
+    [MemberData(nameof(LostShardCases))]
     public async Task Repair_UnderShippers_DropsNoLineAndStopsNoDataStream(string naming, int shards, string rolloverTiming)
     {
         await using var lab = await Lab.OpenAsync(Shape.WithBooks);
@@ -68,7 +68,7 @@ public sealed class WriterPropertyTests
     [InlineData("lines-2", false, false)]
     [InlineData("unrelated", true, false)]
     [InlineData("unrelated", false, true)]
-    public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsLinesOnlyAgainstItsPlan(string successor, bool followsPlan, bool drops)
+    public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsLinesOnlyAgainstItsPlan(string successor, bool followsPlan, bool dropsLines)
     {
         await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         const string deleted = "lines-1", withAlias = """{"aliases":{"events":{}}}""";
@@ -79,7 +79,7 @@ public sealed class WriterPropertyTests
 
         var check = WriterProperty.RequireAsync(lab, $"RestoreData --restore-indices {deleted}", followsPlan: followsPlan);
 
-        if (drops) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => check)).Message);
+        if (dropsLines) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => check)).Message);
         else Assert.NotEmpty(await check);
     }
 
@@ -87,11 +87,11 @@ public sealed class WriterPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Refresh_OfSomeIndices_StopsOnlyTheirShippers()
     {
-        var refresh = Situations.FindByName("restore-replace");
-        await using var lab = await Lab.OpenAsync(refresh.Shape);
-        await refresh.SetUp(lab);
+        var replaceSituation = Situations.FindByName("restore-replace");
+        await using var lab = await Lab.OpenAsync(replaceSituation.Shape);
+        await replaceSituation.SetUp(lab);
 
-        var writers = await WriterProperty.RequireAsync(lab, $"{refresh.Command} --restore-indices books");
+        var writers = await WriterProperty.RequireAsync(lab, $"{replaceSituation.Command} --restore-indices books");
 
         Assert.Equal(["scratch"], writers.Select(writer => writer.Target));
     }

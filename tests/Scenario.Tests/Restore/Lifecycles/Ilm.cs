@@ -14,7 +14,7 @@ internal sealed class Ilm(Lab lab)
     /// <summary>Ends a wait that can never succeed, with a message that shows the step of every index.</summary>
     private const int MaxPolls = 150;
 
-    public static string Delete(string minAge) => $$$""" "delete":{"min_age":"{{{minAge}}}","actions":{"delete":{}} } """;
+    public static string DeletePhase(string minAge) => $$$""" "delete":{"min_age":"{{{minAge}}}","actions":{"delete":{}} } """;
 
     public static string Policy(params string[] phases) => $$"""{"policy":{"phases":{ {{string.Join(',', phases)}} } } }""";
 
@@ -31,12 +31,12 @@ internal sealed class Ilm(Lab lab)
     public async Task WaitForThreePollsAsync()
     {
         await PollOftenAsync();
-        await PutPolicyAsync("sentinel", Delete("0ms"));
+        await PutPolicyAsync("sentinel", DeletePhase("0ms"));
         for (var poll = 0; poll < 3; poll++)
         {
             const string settings = """{"settings":{"lifecycle.name":"sentinel","number_of_replicas":0}}""";
             await lab.SendAsync("PUT", "/sentinel", settings);
-            await UntilGoneAsync("sentinel");
+            await UntilDeletedAsync("sentinel");
         }
     }
 
@@ -44,7 +44,7 @@ internal sealed class Ilm(Lab lab)
     public async Task CreateSnapshotAndExpireAsync(string policy, params string[] indices)
     {
         await PausePollsAsync();
-        await PutPolicyAsync(policy, Delete("0ms"));
+        await PutPolicyAsync(policy, DeletePhase("0ms"));
         foreach (var index in indices)
         {
             await lab.SendAsync("PUT", $"/{index}", $$"""{"settings":{"lifecycle.name":"{{policy}}"} }""");
@@ -59,7 +59,7 @@ internal sealed class Ilm(Lab lab)
         foreach (var index in expired) await UntilStepAsync(index, $"delete/{LeasesStep}");
         await lab.MustAsync("Snapshot");
         await PollOftenAsync();
-        foreach (var index in expired) await UntilGoneAsync(index);
+        foreach (var index in expired) await UntilDeletedAsync(index);
         await PausePollsAsync();
     }
 
@@ -87,7 +87,8 @@ internal sealed class Ilm(Lab lab)
     public Task UntilStepAsync(string index, string step) => UntilAsync(
         $"{index} is not at {step}", async () => await ExplainAsync(index) is { } node && $"{node["phase"]}/{node["step"]}" == step);
 
-    public Task UntilGoneAsync(string index) => UntilAsync($"{index} still exists", async () => (await ExplainAllAsync())[index] is null);
+    public Task UntilDeletedAsync(string index) =>
+        UntilAsync($"{index} still exists", async () => (await ExplainAllAsync())[index] is null);
 
     public Task UntilGreenAsync() =>
         UntilAsync("the cluster is not green", async () => $"{(await lab.GetAsync("/_cluster/health"))["status"]}" == "green");

@@ -15,7 +15,7 @@ internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
     public string Name => name;
 
     /// <summary>The name with which the full index was created.</summary>
-    public string First { get; private set; } = "";
+    public string FirstIndex { get; private set; } = "";
 
     public string WriteIndex { get; private set; } = "";
 
@@ -49,13 +49,13 @@ internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
 
         await lab.SendAsync("PUT", $"/_index_template/{name}", $"{template}");
         if (!isStream) await lab.SendAsync("PUT", $"/{name}-000001", $$"""{"aliases":{"{{name}}":{"is_write_index":true} } }""");
-        First = await _ilm.WriteAsync(name, Ilm.Documents);
+        FirstIndex = await _ilm.WriteAsync(name, Ilm.Documents);
     }
 
     public async Task RollOverAsync()
     {
         await _ilm.PollOftenAsync();
-        await _ilm.UntilStepAsync(First, "hot/complete");
+        await _ilm.UntilStepAsync(FirstIndex, "hot/complete");
         WriteIndex = await _ilm.WriteAsync(name, WriteIndexDocuments);
     }
 
@@ -63,8 +63,8 @@ internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
     public async Task<string> ShrinkAsync()
     {
         await SetLaterPhasesAsync(Ilm.ShrinkPhase);
-        await _ilm.UntilStepAsync(First, "warm/complete");
-        return $"{(await _ilm.ExplainAsync(First))!["index"]}";
+        await _ilm.UntilStepAsync(FirstIndex, "warm/complete");
+        return $"{(await _ilm.ExplainAsync(FirstIndex))!["index"]}";
     }
 
     /// <summary>Fills the write index, and waits until ILM has rolled it over. The policy loses its later phases.</summary>

@@ -35,7 +35,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
         await series.ShrinkAsync();
         await Lab.MustAsync("Snapshot");
         await Ilm.DeleteAllDataAsync();
-        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.Delete("30m"));
+        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.DeletePhase("30m"));
 
         await Lab.MustAsync("RestoreData --restore-indices *app-*");
 
@@ -63,9 +63,9 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [InlineData("shrink-abcd-cpu-1 shrink-abcd-cpu-12 shrink-abcd-my-cpu-1", "cpu-1", "shrink-abcd-cpu-1")]
     [InlineData("cpu shrink-wrap-cpu", "*", "cpu shrink-wrap-cpu")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Snapshot_WithSimilarNames_GivesTheFormThatWasInUse(string saved, string requested, string restored)
+    public async Task Snapshot_WithSimilarNames_GivesTheFormThatWasInUse(string inSnapshot, string requested, string restored)
     {
-        await LeaveOnlyInSnapshotAsync(saved.Split(' '));
+        await LeaveOnlyInSnapshotAsync(inSnapshot.Split(' '));
 
         await Lab.MustAsync($"RestoreData --restore-indices {requested}");
 
@@ -76,9 +76,9 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [InlineData("web-1", "shrink-abcd-web-1")]
     [InlineData("shrink-abcd-web-1", "shrink-wxyz-web-1")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Index_ThatIsLiveInAnotherForm_IsReplacedOnlyAfterAConfirmationThatNamesIt(string saved, string liveIndex)
+    public async Task Index_ThatIsLiveInAnotherForm_IsReplacedOnlyAfterAConfirmationThatNamesIt(string inSnapshot, string liveIndex)
     {
-        await LeaveOnlyInSnapshotAsync(saved);
+        await LeaveOnlyInSnapshotAsync(inSnapshot);
         Lab.CopySnapshots("prod");
         await Lab.CreateIndexAsync(liveIndex);
         const string restore = "RestoreData --restore-indices web-* --restore-from prod/";
@@ -89,7 +89,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
         Assert.Equal([liveIndex], await IndicesAsync("*web*"));
 
         await Lab.MustAsync($"{restore} --restore-replace {ConfirmOption} --allow {liveIndex}");
-        Assert.Equal([saved], await IndicesAsync("*web*"));
+        Assert.Equal([inSnapshot], await IndicesAsync("*web*"));
     }
 
     [Fact]

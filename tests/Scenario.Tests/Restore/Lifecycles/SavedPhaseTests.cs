@@ -14,18 +14,18 @@ public sealed class SavedPhaseTests : LifecycleScenario
     {
         var series = new ManagedSeries(Lab, "audit");
         await series.BeginAsync();
-        var date = await Ilm.LifecycleDateAsync(series.First);
+        var date = await Ilm.LifecycleDateAsync(series.FirstIndex);
         await Ilm.PausePollsAsync();
-        await series.SetLaterPhasesAsync(Ilm.Delete("0ms"));
-        await Ilm.SnapshotAndDeleteAsync(series.First);
-        await series.SetLaterPhasesAsync(Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.DeletePhase("0ms"));
+        await Ilm.SnapshotAndDeleteAsync(series.FirstIndex);
+        await series.SetLaterPhasesAsync(Ilm.DeletePhase("365d"));
 
-        await Lab.MustAsync($"RestoreData --restore-indices {series.First}");
+        await Lab.MustAsync($"RestoreData --restore-indices {series.FirstIndex}");
         await Ilm.WaitForThreePollsAsync();
 
-        Assert.Equal(Ilm.Documents, await Lab.CountAsync(series.First));
-        await Ilm.UntilStepAsync(series.First, "hot/complete");
-        Assert.Equal(date, await Ilm.LifecycleDateAsync(series.First));
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync(series.FirstIndex));
+        await Ilm.UntilStepAsync(series.FirstIndex, "hot/complete");
+        Assert.Equal(date, await Ilm.LifecycleDateAsync(series.FirstIndex));
     }
 
     [Theory]
@@ -39,10 +39,10 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var shrunken = await series.ShrinkAsync();
         var date = await Ilm.LifecycleDateAsync(shrunken);
         await Ilm.PausePollsAsync();
-        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.Delete("0ms"));
+        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.DeletePhase("0ms"));
         await Ilm.SnapshotAndDeleteAsync(shrunken);
         await Ilm.DeleteAllDataAsync();
-        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.DeletePhase("365d"));
 
         await Lab.MustAsync($"RestoreData --restore-indices {series.Name}* --restore-prefix copy-");
         await Lab.MustAsync($"RestoreData --restore-indices {series.Name}*");
@@ -60,21 +60,21 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var series = new ManagedSeries(Lab, "events", isStream: true);
         await series.BeginAsync();
         await Ilm.PausePollsAsync();
-        await series.SetLaterPhasesAsync(Ilm.Delete("0ms"));
-        await Ilm.SnapshotAndDeleteAsync(series.First);
-        await series.SetLaterPhasesAsync(Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.DeletePhase("0ms"));
+        await Ilm.SnapshotAndDeleteAsync(series.FirstIndex);
+        await series.SetLaterPhasesAsync(Ilm.DeletePhase("365d"));
 
-        var run = await Lab.MustAsync($"RestoreData --restore-indices {series.First}");
+        var run = await Lab.MustAsync($"RestoreData --restore-indices {series.FirstIndex}");
 
-        Assert.Contains($"detached ILM policy \"events\" from {series.First}", run.Output);
-        await RequireSurvivalUnderANewPolicyAsync(series.First);
+        Assert.Contains($"detached ILM policy \"events\" from {series.FirstIndex}", run.Output);
+        await RequireSurvivalUnderANewPolicyAsync(series.FirstIndex);
     }
 
     [Fact]
     public async Task BackingIndex_ThatLosesItsPolicy_IsKeptFromItsStreamsRetention()
     {
         var logs = new LogSeries(Lab, "both");
-        await Ilm.PutPolicyAsync("brief", Ilm.Delete("30m"));
+        await Ilm.PutPolicyAsync("brief", Ilm.DeletePhase("30m"));
         var old = await logs.BeginAsync(shards: 1, """{"lifecycle":{"data_retention":"30m"},"settings":{"lifecycle.name":"brief"}}""");
         await logs.RollOverAsync();
         await Lab.MustAsync("Snapshot");
@@ -105,7 +105,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     public async Task Status_OfAnIndexThatLostOnlyItsPolicySetting_WarnsUntilItsAdviceIsFollowed()
     {
         await Ilm.PausePollsAsync();
-        await Ilm.PutPolicyAsync("brief", Ilm.Delete("0ms"));
+        await Ilm.PutPolicyAsync("brief", Ilm.DeletePhase("0ms"));
         await Lab.SendAsync("PUT", "/relic", """{"settings":{"lifecycle.name":"brief"}}""");
         await Ilm.WriteAsync("relic", Ilm.Documents);
         await Ilm.UntilStepAsync("relic", $"delete/{Ilm.LeasesStep}");
@@ -127,7 +127,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         await Lab.SendAsync("DELETE", "/_ilm/policy/lost");
 
         var restore = await Lab.MustAsync("RestoreData --restore-indices orders");
-        Lab.Copy.Write("cluster/ilm/lost.json", Ilm.Policy(Ilm.Delete("1s")));
+        Lab.Copy.Write("cluster/ilm/lost.json", Ilm.Policy(Ilm.DeletePhase("1s")));
 
         Assert.Matches("lifecycle policy lost delete .*orders", (await Lab.MustAsync("Plan")).Output);
         Assert.Contains("may delete orders at once", restore.Output);
@@ -157,13 +157,13 @@ public sealed class SavedPhaseTests : LifecycleScenario
     public async Task Index_WithAnOriginationDate_IsJudgedByThatDate()
     {
         await Ilm.PollOftenAsync();
-        await Ilm.PutPolicyAsync("aging", Ilm.Delete("36500d"));
+        await Ilm.PutPolicyAsync("aging", Ilm.DeletePhase("36500d"));
         await Lab.SendAsync("PUT", "/aged-early", """{"settings":{"lifecycle.name":"aging","lifecycle.origination_date":1000}}""");
         await Lab.SendAsync("PUT", "/aged-late", """{"settings":{"lifecycle.name":"aging","lifecycle.origination_date":-1}}""");
         await Ilm.WaitForThreePollsAsync();
         await Lab.MustAsync("Snapshot");
         await Ilm.DeleteAllDataAsync();
-        await Ilm.PutPolicyAsync("aging", Ilm.Delete("30d"));
+        await Ilm.PutPolicyAsync("aging", Ilm.DeletePhase("30d"));
 
         await Lab.MustAsync("RestoreData --restore-indices aged-*");
         await Ilm.WaitForThreePollsAsync();
@@ -176,13 +176,13 @@ public sealed class SavedPhaseTests : LifecycleScenario
     public async Task RedIndex_RepairedFromAMistakenDeletePhase_IsKept()
     {
         await Ilm.PausePollsAsync();
-        await Ilm.PutPolicyAsync("mistaken", Ilm.Delete("0ms"));
+        await Ilm.PutPolicyAsync("mistaken", Ilm.DeletePhase("0ms"));
         await Lab.SendAsync("PUT", "/ledger", """{"settings":{"lifecycle.name":"mistaken","number_of_replicas":0}}""");
         await Ilm.WriteAsync("ledger", Ilm.Documents);
         await Ilm.UntilStepAsync("ledger", $"delete/{Ilm.LeasesStep}");
         await Lab.MustAsync("Snapshot");
         await Lab.SendAsync("POST", "/ledger/_ilm/remove");
-        await Ilm.PutPolicyAsync("year", Ilm.Delete("365d"));
+        await Ilm.PutPolicyAsync("year", Ilm.DeletePhase("365d"));
         await Lab.SendAsync("PUT", "/ledger/_settings", """{"index.lifecycle.name":"year"}""");
 
         await LoseAShardAndRepairAsync("ledger");
@@ -200,17 +200,17 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var series = new ManagedSeries(Lab, $"clicks{shards}") { Shards = shards };
         await Ilm.PausePollsAsync();
         await series.CreateAsync();
-        await Ilm.UntilStepAsync(series.First, "hot/check-rollover-ready");
+        await Ilm.UntilStepAsync(series.FirstIndex, "hot/check-rollover-ready");
         await Lab.MustAsync("Snapshot");
         await series.RollOverAsync();
         const string replicaSettings = """{"number_of_replicas":1,"routing.allocation.total_shards_per_node":null}""";
         await Lab.SendAsync("PUT", $"/{series.WriteIndex}/_settings", replicaSettings);
-        var date = await Ilm.LifecycleDateAsync(series.First);
+        var date = await Ilm.LifecycleDateAsync(series.FirstIndex);
 
-        await LoseAShardAndRepairAsync(series.First);
+        await LoseAShardAndRepairAsync(series.FirstIndex);
 
-        await Ilm.UntilStepAsync(series.First, "hot/complete");
-        Assert.Equal(date, await Ilm.LifecycleDateAsync(series.First));
+        await Ilm.UntilStepAsync(series.FirstIndex, "hot/complete");
+        Assert.Equal(date, await Ilm.LifecycleDateAsync(series.FirstIndex));
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync(series.Name));
     }
 
@@ -223,7 +223,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         await series.ShrinkAsync();
         await Ilm.CreateSnapshotAndExpireAsync("corrected", "carts");
         await Ilm.DeleteAllDataAsync();
-        await Ilm.PutPolicyAsync("corrected", Ilm.Delete("365d"));
+        await Ilm.PutPolicyAsync("corrected", Ilm.DeletePhase("365d"));
         await Ilm.PollOftenAsync();
         var snapshot = (await Lab.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray()[^1]!["snapshot"];
         Lab.CopySnapshots("old");
@@ -262,22 +262,22 @@ public sealed class SavedPhaseTests : LifecycleScenario
         await series.BeginAsync();
         await oldIlm.SetAllocationAsync("new_primaries");
         await series.SetLaterPhasesAsync(Ilm.ShrinkPhase);
-        await oldIlm.UntilStepAsync(series.First, "warm/shrunk-shards-allocated");
+        await oldIlm.UntilStepAsync(series.FirstIndex, "warm/shrunk-shards-allocated");
         await oldIlm.PausePollsAsync();
-        await oldIlm.PutPolicyAsync("corrected", Ilm.Delete("0ms"));
+        await oldIlm.PutPolicyAsync("corrected", Ilm.DeletePhase("0ms"));
         await old.Lab.SendAsync("PUT", "/carts", """{"settings":{"lifecycle.name":"corrected"}}""");
         await oldIlm.UntilStepAsync("carts", $"delete/{Ilm.LeasesStep}");
         var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-last";
         await old.SnapshotAsync("backups", "last");
         await new ManagedSeries(Lab, "visits").SetLaterPhasesAsync(Ilm.ShrinkPhase);
-        await Ilm.PutPolicyAsync("corrected", Ilm.Delete("365d"));
+        await Ilm.PutPolicyAsync("corrected", Ilm.DeletePhase("365d"));
 
-        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(move), old.Login);
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(move), old.CredentialHooks);
         await Ilm.WaitForThreePollsAsync();
 
         Assert.True(run.Succeeded, run.Output);
-        await Ilm.UntilStepAsync(series.First, "warm/complete");
-        Assert.Equal(await oldIlm.LifecycleDateAsync(series.First), await Ilm.LifecycleDateAsync(series.First));
+        await Ilm.UntilStepAsync(series.FirstIndex, "warm/complete");
+        Assert.Equal(await oldIlm.LifecycleDateAsync(series.FirstIndex), await Ilm.LifecycleDateAsync(series.FirstIndex));
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync("*visits*"));
         Assert.Equal("corrected", await Ilm.PolicyOfAsync("carts"));
     }

@@ -16,11 +16,11 @@ public sealed class UnfinishedRestoreTests
         var ilm = new Ilm(lab);
         var series = new ManagedSeries(lab, "audit");
         await series.BeginAsync();
-        var date = await ilm.LifecycleDateAsync(series.First);
+        var date = await ilm.LifecycleDateAsync(series.FirstIndex);
         await ilm.PausePollsAsync();
-        await series.SetLaterPhasesAsync(Ilm.Delete("0ms"));
+        await series.SetLaterPhasesAsync(Ilm.DeletePhase("0ms"));
         await ilm.CreateSnapshotAndExpireAsync("brief", "bills");
-        await series.SetLaterPhasesAsync(Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.DeletePhase("365d"));
         await ilm.PollOftenAsync();
         const string restore = "RestoreData --restore-indices audit-*+bills";
         await ilm.DeleteAllDataAsync();
@@ -38,15 +38,15 @@ public sealed class UnfinishedRestoreTests
 
             Assert.Equal(ManagedSeries.Documents + Ilm.Documents, await lab.CountAsync("audit,bills"));
             Assert.Null(await ilm.PolicyOfAsync("bills"));
-            await ilm.UntilStepAsync(series.First, "hot/complete");
-            Assert.Equal(date, await ilm.LifecycleDateAsync(series.First));
+            await ilm.UntilStepAsync(series.FirstIndex, "hot/complete");
+            Assert.Equal(date, await ilm.LifecycleDateAsync(series.FirstIndex));
             Assert.DoesNotMatch("quorum_restore|skip", await lab.SendAsync("GET", "/audit,bills/_settings"));
             await series.RequireRolloverAsync();
         }
 
         async Task KillAfterAsync(int change)
         {
-            lab.Begin(TimeSpan.FromMinutes(30));
+            lab.BeginScenario(TimeSpan.FromMinutes(30));
             await ilm.DeleteAllDataAsync();
             Runner runner = null!;
             runner = new() { BeforeEachWrite = KillIfDue };
@@ -97,9 +97,9 @@ public sealed class UnfinishedRestoreTests
     public async Task FullRestore_RepeatedAfterAFailedBackingIndexWasDeleted_DoesNotSucceedWithoutIt()
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);
-        var unplaceable = await SnapshotUnassignableStreamAsync(lab);
+        var unassignableIndex = await SnapshotUnassignableStreamAsync(lab);
         Assert.False((await lab.RunAsync("RestoreData")).Succeeded);
-        await lab.SendAsync("DELETE", $"/{unplaceable}");
+        await lab.SendAsync("DELETE", $"/{unassignableIndex}");
 
         Assert.Contains("already exist: events", (await lab.RunAsync("RestoreData")).Output);
     }
@@ -108,16 +108,17 @@ public sealed class UnfinishedRestoreTests
     [InlineData("365d", "1s", null)]
     [InlineData("0ms", "365d", "kept")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task FullRestore_WithAnotherRetentionInTheFolder_JudgesByTheFolder(string saved, string declaredRetention, string? policy)
+    public async Task FullRestore_WithAnotherRetentionInTheFolder_JudgesByTheFolder(
+        string snapshotRetention, string declaredRetention, string? policy)
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);
         var ilm = new Ilm(lab);
         await ilm.PausePollsAsync();
-        await ilm.PutPolicyAsync("kept", Ilm.Delete(saved));
+        await ilm.PutPolicyAsync("kept", Ilm.DeletePhase(snapshotRetention));
         await lab.SendAsync("PUT", "/bills", """{"settings":{"lifecycle.name":"kept"}}""");
         await lab.MustAsync("Snapshot");
         await ilm.DeleteAllDataAsync();
-        lab.Copy.Write("cluster/ilm/kept.json", Ilm.Policy(Ilm.Delete(declaredRetention)));
+        lab.Copy.Write("cluster/ilm/kept.json", Ilm.Policy(Ilm.DeletePhase(declaredRetention)));
 
         await lab.MustAsync("RestoreData");
         await ilm.WaitForThreePollsAsync();

@@ -11,7 +11,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     /// <summary>Each step, with the phase that leads to it. Every write index also waits at <c>check-rollover-ready</c>.</summary>
     private static readonly WaitingStep[] WaitingSteps =
     [
-        new("hot/complete", Ilm.Delete("365d"), Cause.Age),
+        new("hot/complete", Ilm.DeletePhase("365d"), Cause.Age),
         new("warm/complete", Ilm.ShrinkPhase, Cause.Age),
         new("warm/check-allocation", """ "warm":{"actions":{"allocate":{"number_of_replicas":2}}} """, Cause.Allocation, Replicas: 1),
         new(MigrationStep, """ "warm":{"actions":{}} """, Cause.Allocation, Replicas: 1),
@@ -19,7 +19,7 @@ public sealed class WaitingStepTests : LifecycleScenario
         new(ShrunkShardsStep, Ilm.ShrinkPhase, Cause.Allocation, Replicas: 2),
         new($"warm/{Ilm.LeasesStep}", Ilm.ShrinkPhase, Cause.Poll),
         new("warm/check-ts-end-time-passed", """ "warm":{"actions":{"forcemerge":{"max_num_segments":1}}} """, Cause.Poll),
-        new($"delete/{Ilm.LeasesStep}", Ilm.Delete("0ms"), Cause.Poll),
+        new($"delete/{Ilm.LeasesStep}", Ilm.DeletePhase("0ms"), Cause.Poll),
     ];
 
     private enum Cause { Age, Allocation, Poll }
@@ -42,7 +42,8 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Series_SavedInAShrink_ContinueInANewCluster()
     {
-        var allSeries = await SnapshotAtStepsAsync([.. WaitingSteps.Where(stop => stop.Step is ShrinkAllocationStep or ShrunkShardsStep)]);
+        var allSeries = await SnapshotAtStepsAsync(
+            [.. WaitingSteps.Where(waitStep => waitStep.Step is ShrinkAllocationStep or ShrunkShardsStep)]);
 
         await RestoreIntoANewClusterAsync();
 
@@ -55,7 +56,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stream_SavedBesideAnUnfinishedShrink_IsRestoredAfterAnInterruption(string prefix)
     {
-        var allSeries = await SnapshotAtStepsAsync([.. WaitingSteps.Where(stop => stop.Step == ShrunkShardsStep)]);
+        var allSeries = await SnapshotAtStepsAsync([.. WaitingSteps.Where(waitStep => waitStep.Step == ShrunkShardsStep)]);
         var stream = allSeries[^1].Series.Name;
         var restore = $"RestoreData --restore-indices {stream}{prefix}";
         Assert.False((await Lab.RunAsync(restore, interruptAt: "verification")).Succeeded);
@@ -70,10 +71,10 @@ public sealed class WaitingStepTests : LifecycleScenario
     {
         List<WaitingSeries> allSeries =
         [
-            .. from stop in waitingSteps
+            .. from waitStep in waitingSteps
                from kind in (string[])["series", "stream"]
-               let name = $"{kind}{Array.IndexOf(WaitingSteps, stop)}"
-               select new WaitingSeries(stop, new(Lab, name, isStream: kind == "stream") { Replicas = stop.Replicas }),
+               let name = $"{kind}{Array.IndexOf(WaitingSteps, waitStep)}"
+               select new WaitingSeries(waitStep, new(Lab, name, isStream: kind == "stream") { Replicas = waitStep.Replicas }),
         ];
         foreach (var each in allSeries) await each.Series.CreateAsync();
         foreach (var each in allSeries) await each.Series.RollOverAsync();
@@ -81,24 +82,24 @@ public sealed class WaitingStepTests : LifecycleScenario
         await AdvanceToStepsAsync(Cause.Age);
         await Ilm.UntilGreenAsync();
         await Ilm.SetAllocationAsync("new_primaries");
-        foreach (var each in allSeries.Where(each => each.Stop.Step == MigrationStep))
-            await Lab.SendAsync("PUT", $"/{each.Series.First}/_settings", """{"number_of_replicas":2}""");
+        foreach (var each in allSeries.Where(each => each.WaitsAt.Step == MigrationStep))
+            await Lab.SendAsync("PUT", $"/{each.Series.FirstIndex}/_settings", """{"number_of_replicas":2}""");
         await AdvanceToStepsAsync(Cause.Allocation);
         await Ilm.PausePollsAsync();
         await AdvanceToStepsAsync(Cause.Poll);
 
         await Lab.MustAsync("Snapshot");
-        foreach (var each in allSeries) await Ilm.UntilStepAsync(each.Series.First, each.Stop.Step);
-        foreach (var each in allSeries) each.Date = await Ilm.LifecycleDateAsync(each.Series.First);
+        foreach (var each in allSeries) await Ilm.UntilStepAsync(each.Series.FirstIndex, each.WaitsAt.Step);
+        foreach (var each in allSeries) each.LifecycleDate = await Ilm.LifecycleDateAsync(each.Series.FirstIndex);
         await Ilm.DeleteAllDataAsync();
         await Ilm.SetAllocationAsync(null);
         return allSeries;
 
         async Task AdvanceToStepsAsync(Cause cause)
         {
-            var matchingSeries = allSeries.FindAll(each => each.Stop.WaitsFor == cause);
-            foreach (var (stop, series) in matchingSeries) await series.SetLaterPhasesAsync(stop.Phase);
-            foreach (var (stop, series) in matchingSeries) await Ilm.UntilStepAsync(series.First, stop.Step);
+            var matchingSeries = allSeries.FindAll(each => each.WaitsAt.WaitsFor == cause);
+            foreach (var (waitStep, series) in matchingSeries) await series.SetLaterPhasesAsync(waitStep.Phase);
+            foreach (var (waitStep, series) in matchingSeries) await Ilm.UntilStepAsync(series.FirstIndex, waitStep.Step);
         }
     }
 
@@ -107,7 +108,7 @@ public sealed class WaitingStepTests : LifecycleScenario
         var snapshotCopy = Lab.PathOf($"artifacts/snapshots-{Lab.Clock.Now.UtcTicks}");
         Lab.CopyFolder(Lab.Settings.LocalSnapshotFolder, snapshotCopy);
         await Lab.MustAsync("LocalDown --forget");
-        Lab.Copy.Write("cluster/ilm/declared.json", Ilm.Policy(Ilm.Delete("365d")));
+        Lab.Copy.Write("cluster/ilm/declared.json", Ilm.Policy(Ilm.DeletePhase("365d")));
         await Lab.MustAsync("Deploy");
         Lab.CopyFolder(snapshotCopy, Path.Combine(Lab.Settings.LocalSnapshotFolder, "former"));
 
@@ -122,7 +123,7 @@ public sealed class WaitingStepTests : LifecycleScenario
         await Ilm.PollOftenAsync();
         foreach (var each in allSeries)
         {
-            var (phase, first) = (each.Stop.Step.Split('/')[0], each.Series.First);
+            var (phase, first) = (each.WaitsAt.Step.Split('/')[0], each.Series.FirstIndex);
             if (phase == "delete")
             {
                 Assert.Null(await Ilm.PolicyOfAsync(first));
@@ -130,7 +131,7 @@ public sealed class WaitingStepTests : LifecycleScenario
             }
 
             await Ilm.UntilStepAsync(first, $"{phase}/complete");
-            Assert.Equal(each.Date, await Ilm.LifecycleDateAsync(first));
+            Assert.Equal(each.LifecycleDate, await Ilm.LifecycleDateAsync(first));
         }
 
         await Ilm.WaitForThreePollsAsync();
@@ -145,8 +146,8 @@ public sealed class WaitingStepTests : LifecycleScenario
 
     private sealed record WaitingStep(string Step, string Phase, Cause WaitsFor, int Replicas = 0);
 
-    private sealed record WaitingSeries(WaitingStep Stop, ManagedSeries Series)
+    private sealed record WaitingSeries(WaitingStep WaitsAt, ManagedSeries Series)
     {
-        public long Date { get; set; }
+        public long LifecycleDate { get; set; }
     }
 }

@@ -26,7 +26,7 @@ public abstract class CompanyScenario : LabScenario
         ["kmsKey"] = Rules.Key!,
     };
 
-    internal override Shape Shape => Edits.Start;
+    internal override Shape Shape => Edits.StartShape;
 
     internal ResourceStore Account => Lab.World.Get<ResourceStore>();
 
@@ -68,7 +68,7 @@ public abstract class CompanyScenario : LabScenario
         var session = new Session("ASIADEPLOY", role, arn, "AROADEPLOY:GitHubActions", Lab.Clock.Now.AddHours(6), "its key", "its-token");
         Lab.World.Do(() => Lab.World.Get<Sessions>().Add(session));
 
-        Lab.Begin(TimeSpan.FromHours(1));
+        Lab.BeginScenario(TimeSpan.FromHours(1));
         var keys = new SessionAWSCredentials(session.AccessKeyId, session.Secret, session.Token);
         var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = keys });
         Assert.True(run.Succeeded, run.Output);

@@ -92,7 +92,7 @@ public sealed class ForeignChangeTests : CompanyScenario
         await RunInWorkflowAsync("ProvisionInfra --dry-run");
         await RunInWorkflowAsync("ProvisionInfra");
 
-        Assert.Contains(Provider.ToolsTag, LiveResource("role-task").Tags().Keys);
+        Assert.Contains(Provider.CompanyToolTag, LiveResource("role-task").Tags().Keys);
     }
 
     [Fact]

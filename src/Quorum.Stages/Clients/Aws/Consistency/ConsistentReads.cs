@@ -33,7 +33,8 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
             }
         }
 
-        static List<Parameter> ParametersOf(Task<GetParameterResponse> done) => done.Exception is null ? [done.Result.Parameter] : [];
+        static List<Parameter> ParametersOf(Task<GetParameterResponse> completedRead) =>
+            completedRead.Exception is null ? [completedRead.Result.Parameter] : [];
     }
 
     public Task<GetParametersResponse> GetAsync(

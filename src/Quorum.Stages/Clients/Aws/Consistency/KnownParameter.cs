@@ -20,7 +20,7 @@ internal sealed record KnownParameter
     private static readonly TimeSpan MaxStalenessAfterRead = TimeSpan.FromSeconds(15);
 
     /// <summary>The same limit for a parameter that no read has returned since this run wrote it.</summary>
-    private static readonly TimeSpan DeletedAfterAWrite = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxStalenessAfterWrite = TimeSpan.FromMinutes(10);
 
     public static KnownParameter Unknown { get; } = new();
 
@@ -29,7 +29,7 @@ internal sealed record KnownParameter
     private DateTimeOffset? ChangedAt { get; init; }
 
     /// <summary>The run's last write. Null if the run has deleted the parameter, or has not changed it.</summary>
-    private (long Version, string? Value)? Written { get; init; }
+    private (long Version, string? Value)? LastWrite { get; init; }
 
     /// <summary>True if the run has created the parameter. A higher version can then belong to a deleted predecessor.</summary>
     private bool IsCreated { get; init; }
@@ -45,38 +45,40 @@ internal sealed record KnownParameter
 
     public KnownParameter AfterPut(long version, string value, DateTimeOffset now)
     {
-        var next = AfterChange(now) with { Written = (version, value) };
+        var next = AfterChange(now) with { LastWrite = (version, value) };
         return version == 1 ? next with { IsCreated = true, FirstRead = null } : next;
     }
 
     /// <summary>The refused call may be the SDK's retry of this run's own create, whose response was lost.</summary>
     public KnownParameter AfterRefusedCreate(DateTimeOffset now) =>
-        Written is null ? this with { Written = (AnyVersion, null), ChangedAt = now } : this;
+        LastWrite is null ? this with { LastWrite = (AnyVersion, null), ChangedAt = now } : this;
 
-    public KnownParameter AfterDelete(DateTimeOffset now) => AfterChange(now) with { Written = null, IsCreated = false, FirstRead = null };
+    public KnownParameter AfterDelete(DateTimeOffset now) =>
+        AfterChange(now) with { LastWrite = null, IsCreated = false, FirstRead = null };
 
     public KnownParameter AfterRead(Parameter found, DateTimeOffset now) =>
         this with { Reads = Reads.Add(StampOf(found)), FirstRead = FirstRead ?? (now, ModifiedAt(found)) };
 
-    public bool IsLastWrite(string version) => version == $"{Written?.Version}";
+    public bool IsLastWrite(string version) => version == $"{LastWrite?.Version}";
 
     /// <summary>Returns true if a response is at least as new as this run's last change.</summary>
     /// <param name="found">Null if SSM has reported that the parameter does not exist.</param>
     public bool IsFresh(Parameter? found, bool isDecrypted, DateTimeOffset now)
     {
         if (ChangedAt is not { } changedAt) return true;
-        if (found is null) return Written is null || now - FirstRead?.At >= MaxStalenessAfterRead || now - changedAt >= DeletedAfterAWrite;
+        if (found is null)
+            return LastWrite is null || now - FirstRead?.At >= MaxStalenessAfterRead || now - changedAt >= MaxStalenessAfterWrite;
 
         var version = found.Version ?? AnyVersion;
         var modified = ModifiedAt(found);
         var isRecent = modified >= changedAt - ClockTolerance;
         var wasReadBefore = ReadsBeforeTheChange.Contains(StampOf(found));
         var isCipherText = found.Type == ParameterType.SecureString && !isDecrypted;
-        if (version == Written?.Version && isCipherText) return isRecent || !wasReadBefore;
-        if ((version, found.Value) == Written) return true;
+        if (version == LastWrite?.Version && isCipherText) return isRecent || !wasReadBefore;
+        if ((version, found.Value) == LastWrite) return true;
         if (wasReadBefore || IsEarlierWrite(found, isCipherText)) return false;
 
-        if (Written is not { } ownWrite) return isRecent;
+        if (LastWrite is not { } ownWrite) return isRecent;
         if (version <= ownWrite.Version) return modified > changedAt + ClockTolerance;
 
         return !IsCreated || isRecent || modified >= FirstRead?.Modified;
@@ -90,7 +92,7 @@ internal sealed record KnownParameter
     private KnownParameter AfterChange(DateTimeOffset now) => this with
     {
         ChangedAt = now,
-        EarlierWrites = Written is { } last ? EarlierWrites.Add(last) : EarlierWrites,
+        EarlierWrites = LastWrite is { } last ? EarlierWrites.Add(last) : EarlierWrites,
         ReadsBeforeTheChange = Reads,
     };
 

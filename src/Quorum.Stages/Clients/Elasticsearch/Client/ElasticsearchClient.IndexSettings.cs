@@ -15,12 +15,12 @@ public sealed partial class ElasticsearchClient
     public async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(CancellationToken cancellation)
     {
         // The two requests are sent concurrently, so that they can share one RunCommand call to the bastion.
-        var readingPlain = GetAsync<Dictionary<string, WireSettings>>(UndottedIndicesPath, cancellation);
-        var readingDotted = GetAsync<WireDottedState>(DottedIndicesPath, cancellation);
-        await Task.WhenAll(readingPlain, readingDotted);
+        var undottedRead = GetAsync<Dictionary<string, WireSettings>>(UndottedIndicesPath, cancellation);
+        var dottedRead = GetAsync<WireDottedState>(DottedIndicesPath, cancellation);
+        await Task.WhenAll(undottedRead, dottedRead);
 
-        var plain = await readingPlain;
-        var dotted = (await readingDotted).Metadata?.Indices ?? [];
+        var plain = await undottedRead;
+        var dotted = (await dottedRead).Metadata?.Indices ?? [];
         return
         [
             .. plain.UnionBy(dotted, index => index.Key)

@@ -61,7 +61,7 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Reads the voting configuration and its exclusions.</summary>
     public async Task<Coordination> CoordinationAsync(CancellationToken cancellation) =>
-        Voting(await GetAsync<WireState>($"/_cluster/state/metadata?filter_path={VotingFields}", cancellation));
+        ToCoordination(await GetAsync<WireState>($"/_cluster/state/metadata?filter_path={VotingFields}", cancellation));
 
     /// <param name="known">The previous result. It is returned again if the cluster state has not changed.</param>
     public async Task<ClusterLayout> LayoutAsync(ClusterLayout? known, CancellationToken cancellation) =>
@@ -83,14 +83,14 @@ public sealed partial class ElasticsearchClient
             var isUpToDate = local.MasterNode is not null
                 && local.ClusterUuid == latest.ClusterUuid
                 && local.Version >= latest.Version;
-            if (isUpToDate) return (Layout(local), queriedNode);
+            if (isUpToDate) return (ToLayout(local), queriedNode);
         }
 
         var (state, node) = await GetWithNodeAsync<WireState>(LayoutPath, cancellation);
-        return (Layout(state), node);
+        return (ToLayout(state), node);
     }
 
-    private static ClusterLayout Layout(WireState state)
+    private static ClusterLayout ToLayout(WireState state)
     {
         var indices = state.Metadata?.Indices ?? [];
         var settings = indices.ToDictionary(
@@ -128,7 +128,7 @@ public sealed partial class ElasticsearchClient
             .Select(index => new IlmStep(index.Key, index.Value.Ilm?.Action, index.Value.Ilm?.Step));
         var indexSettings = settings.Select(index => new IndexSettings(index.Key, index.Value));
         var master = NodeNameOf(state, state.MasterNode);
-        return new(state.StateUuid, master, Voting(state), copies, inSync, [.. indexSettings])
+        return new(state.StateUuid, master, ToCoordination(state), copies, inSync, [.. indexSettings])
         {
             Failed = failed,
             IlmSteps = [.. steps],
@@ -141,8 +141,8 @@ public sealed partial class ElasticsearchClient
 
     private static int MaxAttempts(Dictionary<string, string>? settings)
     {
-        var given = settings?.GetValueOrDefault(MaxRetriesSetting);
-        var retries = given is null ? DefaultRetries : ParseNumber(given);
+        var configured = settings?.GetValueOrDefault(MaxRetriesSetting);
+        var retries = configured is null ? DefaultRetries : ParseNumber(configured);
         return Math.Max(1, retries);
     }
 
@@ -191,7 +191,7 @@ public sealed partial class ElasticsearchClient
 
     private static string ChildName(string parent, string child) => parent.Length == 0 ? child : $"{parent}.{child}";
 
-    private static Coordination Voting(WireState state)
+    private static Coordination ToCoordination(WireState state)
     {
         var clusterUuid = state.Metadata?.ClusterUuid ?? state.ClusterUuid ?? "";
         var voting = state.Metadata?.ClusterCoordination;

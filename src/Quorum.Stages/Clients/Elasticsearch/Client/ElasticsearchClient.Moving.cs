@@ -29,11 +29,11 @@ public sealed partial class ElasticsearchClient
     /// Returns the statistics of each index's primaries, sorted by shard number. The request is repeated while statistics are missing.
     /// Elasticsearch omits them when a node and the master disagree on a shard's state, such as when a relocation starts or finishes.
     /// </summary>
-    /// <param name="needed">The indices whose statistics the caller needs.</param>
-    internal async Task<ILookup<string, ShardStatistics>> PrimaryFactsAsync(
-        IEnumerable<IndexSettings> needed, CancellationToken cancellation)
+    /// <param name="neededIndices">The indices whose statistics the caller needs.</param>
+    internal async Task<ILookup<string, ShardStatistics>> PrimaryStatisticsAsync(
+        IEnumerable<IndexSettings> neededIndices, CancellationToken cancellation)
     {
-        var openIndices = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
+        var openIndices = neededIndices.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
         var pauses = Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
         var wait = new Wait("the shard statistics", ShardStatsTimeout, pauses, Clock);
         List<ShardStatistics> primaries = [];
@@ -41,8 +41,8 @@ public sealed partial class ElasticsearchClient
         {
             var earlier = primaries.ToDictionary(copy => (copy.Index, copy.Shard));
             var listed = await ListPrimariesAsync(openIndices.Values, cancellation);
-            primaries = [.. listed.Select(copy => copy.IsBlank ? earlier.GetValueOrDefault((copy.Index, copy.Shard), copy) : copy)];
-            if (!primaries.Exists(copy => copy.IsBlank && openIndices.ContainsKey(copy.Index))) break;
+            primaries = [.. listed.Select(copy => copy.LacksStatistics ? earlier.GetValueOrDefault((copy.Index, copy.Shard), copy) : copy)];
+            if (!primaries.Exists(copy => copy.LacksStatistics && openIndices.ContainsKey(copy.Index))) break;
         }
 
         return primaries.OrderBy(copy => copy.Shard).ToLookup(copy => copy.Index);
@@ -71,12 +71,13 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Lists the primaries. Version 7.17 reports a hidden index's statistics only if the request names that index.</summary>
-    private async Task<IEnumerable<ShardStatistics>> ListPrimariesAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
+    private async Task<IEnumerable<ShardStatistics>> ListPrimariesAsync(
+        IEnumerable<IndexSettings> neededIndices, CancellationToken cancellation)
     {
         const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
-        var hidden = needed.Where(index => index.IsOn("index.hidden")).Select(index => index.Name);
+        var hidden = neededIndices.Where(index => index.IsOn("index.hidden")).Select(index => index.Name);
         var all = await GetAsync<List<ShardStatistics>>($"/_cat/shards{query}", cancellation);
-        var indicesWithoutStats = all.Where(copy => copy is { Prirep: "p", IsBlank: true }).Select(copy => copy.Index);
+        var indicesWithoutStats = all.Where(copy => copy is { Prirep: "p", LacksStatistics: true }).Select(copy => copy.Index);
         var hiddenCopies = await RowsOfAsync<ShardStatistics>("/_cat/shards", hidden.Intersect(indicesWithoutStats), query, cancellation);
 
         return hiddenCopies.Concat(all).Where(copy => copy.Prirep == "p").DistinctBy(copy => (copy.Index, copy.Shard));

@@ -17,19 +17,19 @@ public sealed partial class ElasticsearchClient
     public IAsyncEnumerable<FoundDocument> AllDocumentsAsync(string index, int pageSize, CancellationToken cancellation) =>
         ScrollAsync(new(index), pageSize, int.MaxValue, cancellation).SelectMany(page => page);
 
-    /// <param name="take">Consumes the pages of one scroll. If a page is too large or a shard relocates, the scroll must restart, and this
-    /// callback is called again with all documents from the beginning.</param>
+    /// <param name="consume">Consumes the pages of one scroll. If a page is too large or a shard relocates, the scroll must
+    /// restart, and this callback is called again with all documents from the beginning.</param>
     internal async Task<T> ReadDocumentsAsync<T>(
-        DocumentQuery query, Func<IAsyncEnumerable<FoundDocument[]>, Task<T>> take, CancellationToken cancellation)
+        DocumentQuery query, Func<IAsyncEnumerable<FoundDocument[]>, Task<T>> consume, CancellationToken cancellation)
     {
         var (allDocuments, size) = await SampleAsync(query, cancellation);
-        if (allDocuments is not null) return await take(new[] { allDocuments }.Where(page => page.Length > 0).ToAsyncEnumerable());
+        if (allDocuments is not null) return await consume(new[] { allDocuments }.Where(page => page.Length > 0).ToAsyncEnumerable());
 
         for (var restarts = 0; ;)
         {
             try
             {
-                return await take(ScrollAsync(query, size, size > 1 ? PageSize.MaxBytes : int.MaxValue, cancellation));
+                return await consume(ScrollAsync(query, size, size > 1 ? PageSize.MaxBytes : int.MaxValue, cancellation));
             }
             catch (ElasticsearchException failure) when (failure.Type == ElasticsearchException.TypeTooLarge && size > 1)
             {

@@ -5,10 +5,10 @@ namespace Quorum.Elasticsearch;
 // This part reads the progress of snapshots and recoveries.
 public sealed partial class ElasticsearchClient
 {
-    private const string EachEntry = "snapshots.snapshots";
+    private const string EntryPath = "snapshots.snapshots";
 
-    private const string RunningSnapshotsPath = $"/_cluster/state/customs?filter_path={EachEntry}.snapshot,{EachEntry}.repository"
-        + $",{EachEntry}.shards.index.index_name,{EachEntry}.shards.shard,{EachEntry}.shards.state";
+    private const string RunningSnapshotsPath = $"/_cluster/state/customs?filter_path={EntryPath}.snapshot,{EntryPath}.repository"
+        + $",{EntryPath}.shards.index.index_name,{EntryPath}.shards.shard,{EntryPath}.shards.state";
 
     private const string SnapshotProgressPath = "/_snapshot/_status?filter_path=snapshots.snapshot"
         + ",snapshots.stats.incremental,snapshots.stats.processed,snapshots.shards_stats.done";
@@ -65,24 +65,24 @@ public sealed partial class ElasticsearchClient
 
     private sealed record WireEntries(List<WireEntry>? Snapshots = null);
 
-    private sealed record WireEntry(string Snapshot, string Repository, List<WireSavedShard>? Shards = null);
+    private sealed record WireEntry(string Snapshot, string Repository, List<WireSnapshotShard>? Shards = null);
 
-    private sealed record WireSavedShard(WireSavedIndex Index, int Shard, string State)
+    private sealed record WireSnapshotShard(WireSnapshotIndex Index, int Shard, string State)
     {
         public bool IsSaved => State == SnapshotStates.Success;
 
         public bool HasFailed => State is SnapshotStates.Failed or SnapshotStates.Aborted or SnapshotStates.Missing;
     }
 
-    private sealed record WireSavedIndex(string IndexName);
+    private sealed record WireSnapshotIndex(string IndexName);
 
     private sealed record WireStatuses(List<WireStatus>? Snapshots = null);
 
-    private sealed record WireStatus(string Snapshot, WireCopying? Stats = null, WireShardsDone? ShardsStats = null);
+    private sealed record WireStatus(string Snapshot, WireSnapshotStats? Stats = null, WireShardsStats? ShardsStats = null);
 
-    private sealed record WireCopying(WireFiles? Incremental = null, WireFiles? Processed = null);
+    private sealed record WireSnapshotStats(WireFiles? Incremental = null, WireFiles? Processed = null);
 
     private sealed record WireFiles(long SizeInBytes);
 
-    private sealed record WireShardsDone(int Done);
+    private sealed record WireShardsStats(int Done);
 }

@@ -13,7 +13,7 @@ public sealed partial class ElasticsearchClient
 
     private static readonly TimeSpan BulkTimeout = TimeSpan.FromSeconds(60);
 
-    internal async Task<ShardSearch> DiagnosePrimaryAsync(string index, int shard, CancellationToken cancellation)
+    internal async Task<PrimaryDiagnosis> DiagnosePrimaryAsync(string index, int shard, CancellationToken cancellation)
     {
         var explanation = await ExplainAsync(index, shard, primary: true, cancellation);
         var canAllocate = $"{explanation["can_allocate"]}";
@@ -21,7 +21,7 @@ public sealed partial class ElasticsearchClient
             shard,
             IsLost: canAllocate == "no_valid_shard_copy",
             IsUndecided: canAllocate is "" or "yes" or "awaiting_info" or "throttled",
-            StaleCopyNodes: NodeWithReadableCopy(explanation),
+            StaleCopyNode: NodeWithReadableCopy(explanation),
             Why: $"{explanation["allocate_explanation"] ?? "it has a primary again"}");
     }
 

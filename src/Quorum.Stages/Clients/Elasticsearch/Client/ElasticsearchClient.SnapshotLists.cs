@@ -40,10 +40,11 @@ public sealed partial class ElasticsearchClient
     /// Lists the snapshots that started since the given time, newest first and without their indices. It sends a single request instead of
     /// paging, because Elasticsearch would read every snapshot in the repository again for each page.
     /// </summary>
-    internal async Task<List<SnapshotInfo>> SnapshotHeadsSinceAsync(string repository, DateTimeOffset since, CancellationToken cancellation)
+    internal async Task<List<SnapshotInfo>> SnapshotSummariesSinceAsync(
+        string repository, DateTimeOffset since, CancellationToken cancellation)
     {
         var path = $"/_snapshot/{Escape(repository)}/{AllSnapshots}?sort=start_time&from_sort_value={since.ToUnixTimeMilliseconds()}";
-        var listed = Parse<WireListed<WireSnapshot>>(await ListSummariesAsync(path, cancellation)).Snapshots ?? [];
+        var listed = Parse<WireSnapshotPage<WireSnapshot>>(await ListSummariesAsync(path, cancellation)).Snapshots ?? [];
         return [.. listed.Select(each => InfoOf(repository, each)).Reverse()];
     }
 
@@ -54,7 +55,7 @@ public sealed partial class ElasticsearchClient
         if (snapshot is null) return await ContentsOfAsync(repository, AllSnapshots, cancellation).Reverse().ToListAsync(cancellation);
 
         var path = $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}?index_details=true";
-        return (await GetAsync<WireListed<SnapshotContent>>(path, cancellation, RepositoryTime)).Snapshots ?? [];
+        return (await GetAsync<WireSnapshotPage<SnapshotContent>>(path, cancellation, RepositoryTime)).Snapshots ?? [];
     }
 
     /// <summary>Lists snapshots with their indices but without sizes, the newest first.</summary>
@@ -85,7 +86,7 @@ public sealed partial class ElasticsearchClient
         {
             var path = $"{basePath}&size={size}{after}";
             var response = withIndices ? await ListAsync(path, cancellation) : await ListSummariesAsync(path, cancellation);
-            var page = Parse<WireListed<T>>(response);
+            var page = Parse<WireSnapshotPage<T>>(response);
             foreach (var snapshot in page.Snapshots ?? []) yield return snapshot;
             if (page is not { Next: { } next, Snapshots.Count: > 0 and var count }) yield break;
 
@@ -112,7 +113,7 @@ public sealed partial class ElasticsearchClient
     private Task<ElasticsearchAnswer> ListAsync(string path, CancellationToken cancellation) =>
         _transport.SendAsync(new(HttpMethod.Get, path) { Waits = RepositoryTime }, cancellation);
 
-    private sealed record WireListed<T>(List<T>? Snapshots = null, string? Next = null);
+    private sealed record WireSnapshotPage<T>(List<T>? Snapshots = null, string? Next = null);
 
     private sealed record WireSnapshot(
         string Snapshot, string State, long? StartTimeInMillis = null, long? EndTimeInMillis = null, List<string>? Indices = null,

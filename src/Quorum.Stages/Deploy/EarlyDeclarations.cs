@@ -14,7 +14,7 @@ namespace Quorum.Deploy;
 /// Keeps a slow or halted roll from delaying changes in <c>cluster/</c>, which are normally applied after the roll. Logins are added and
 /// removed before the roll starts. If the roll halts because of a broken instance or a full disk, the other changes are still applied.
 /// </summary>
-internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
+internal sealed class EarlyDeclarations(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
 {
     /// <summary>
     /// Adds and removes logins before the roll, so that revoking a user's access does not have to wait for hours. A failure is only a
@@ -61,7 +61,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
     {
         try
         {
-            await declarations.ApplyLoginsAsync(cluster, GuardAsync, run.Progress, run.Cancellation);
+            await declarations.ApplyLoginsAsync(cluster, CheckRemovalsAsync, run.Progress, run.Cancellation);
             return null;
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
@@ -69,12 +69,12 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
             return failure.Message;
         }
 
-        Task GuardAsync(IReadOnlyList<Difference> changes) => removals.RequireForLoginsAsync(cluster, changes, run.Cancellation);
+        Task CheckRemovalsAsync(IReadOnlyList<Difference> changes) => removals.RequireForLoginsAsync(cluster, changes, run.Cancellation);
     }
 
-    private static StageException CombineFailure(StageException held, string lines) => held is RollEndedException { Report: var report }
-        ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = held.Evidence }
-        : new StageException(held.Message + lines, held.Remedy, held) { Evidence = held.Evidence };
+    private static StageException CombineFailure(StageException halt, string lines) => halt is RollEndedException { Report: var report }
+        ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = halt.Evidence }
+        : new StageException(halt.Message + lines, halt.Remedy, halt) { Evidence = halt.Evidence };
 
     /// <summary>Applies <c>cluster/</c> after the roll has halted. Changes that need the nodes' new configuration are postponed.</summary>
     /// <returns>Lines for the roll's error message that say what was applied and what was postponed.</returns>

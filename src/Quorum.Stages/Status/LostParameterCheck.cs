@@ -6,7 +6,7 @@ using Quorum.Smoke;
 namespace Quorum.Status;
 
 /// <summary>Reports missing SSM parameters as a problem in the cluster status.</summary>
-internal static class LossInStatus
+internal static class LostParameterCheck
 {
     /// <summary>
     /// Adds any missing SSM parameters to the problems that Status prints. They are listed first if ECS tasks need them, because no node

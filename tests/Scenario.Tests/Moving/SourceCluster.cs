@@ -3,7 +3,7 @@ using Quorum.Scenarios.EndToEnd.Seeds;
 namespace Quorum.Scenarios.Moving;
 
 /// <summary>The source cluster of a move. The lab's nodes can read its snapshots.</summary>
-internal abstract class OldSide
+internal abstract class SourceCluster
 {
     public const string Bucket = "old-backups";
 
@@ -15,7 +15,7 @@ internal abstract class OldSide
     public abstract PlainClient Client { get; }
 
     /// <summary>The environment variables with the old cluster's credentials.</summary>
-    public RunHooks Login { get; } = new();
+    public RunHooks CredentialHooks { get; } = new();
 
     /// <summary>The path of <see cref="Bucket"/> on the old cluster's nodes.</summary>
     protected abstract string BucketPath { get; }

@@ -14,14 +14,15 @@ internal sealed record SettingProblem(SettingHandling Handling, string What, Rem
 /// Lists the settings that Quorum sets in the task definition and the entry point, and decides what happens when <c>elasticsearch.yml</c>
 /// sets them too.
 /// </summary>
-internal static partial class PipelineSettings
+internal static partial class ManagedSettings
 {
     private static readonly Remedy Roles =
         "choose node roles with NodeGroups in your profile. If you only want dedicated masters, "
         + "set \"dedicatedMasters\": true in InfraOptions instead";
 
-    private static readonly Remedy Address = "Quorum configures each node to listen on its instance's address in the VPC (see --vpc-cidr)";
-    private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
+    private static readonly Remedy AddressHint =
+        "Quorum configures each node to listen on its instance's address in the VPC (see --vpc-cidr)";
+    private static readonly Remedy DiscoveryHint = "nodes find each other through the master-eligible slots";
 
     private static readonly Remedy TlsHint =
         $"Quorum issues the certificates, and {Advice.RotateSecrets} renews them";
@@ -48,12 +49,12 @@ internal static partial class PipelineSettings
                 "would let a node with an empty volume start a second cluster",
                 "Quorum sets it for the cluster's first start only"),
         ("discovery.type", not ["multi-node" or "zen"]) or ("discovery.zen.ping.unicast.hosts", _) =>
-            Refused("would keep a node from joining the cluster", Discovery),
-        ("discovery.seed_hosts", _) => Ignored(Discovery),
+            Refused("would keep a node from joining the cluster", DiscoveryHint),
+        ("discovery.seed_hosts", _) => Ignored(DiscoveryHint),
         var (name, _) when name.StartsWith("discovery.", StringComparison.Ordinal) =>
             Kept("changes how nodes find each other", "Quorum sets up discovery"),
 
-        ("network.host" or "network.publish_host", _) => Ignored(Address),
+        ("network.host" or "network.publish_host", _) => Ignored(AddressHint),
         ("network.bind_host" or "http.host" or "http.bind_host" or "transport.host" or "transport.bind_host"
             or "transport.publish_host", var hosts) =>
             CheckHosts(hosts),
@@ -73,7 +74,7 @@ internal static partial class PipelineSettings
     };
 
     private static SettingProblem CheckHosts(IReadOnlyList<string> hosts) =>
-        hosts.Any(WildcardOrOwnAddress().IsMatch) ? Ignored(Address) : Refused("would make nodes unreachable", Address);
+        hosts.Any(WildcardOrOwnAddress().IsMatch) ? Ignored(AddressHint) : Refused("would make nodes unreachable", AddressHint);
 
     /// <summary>Decides whether to refuse, ignore or only warn about a team's TLS setting, because Quorum configures TLS itself.</summary>
     /// <returns>The decision and its message, or null for any setting other than HTTP or transport TLS.</returns>

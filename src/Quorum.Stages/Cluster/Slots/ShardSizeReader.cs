@@ -10,7 +10,7 @@ namespace Quorum.Cluster.Slots;
 /// Adds each shard's size and tiers to the observed cluster state. Reading the sizes queries every data node, so it is done only when slots
 /// are leaving or changing roles.
 /// </summary>
-internal sealed class ShardNeeds(Shape shape)
+internal sealed class ShardSizeReader(Shape shape)
 {
     private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(30);
 

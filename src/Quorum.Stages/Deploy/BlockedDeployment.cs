@@ -10,7 +10,7 @@ namespace Quorum.Deploy;
 /// Keeps logins and certificates up to date while CI deployments are blocked. Quorum blocks a deployment that would undo a hotfix or a
 /// rollback, but revoking a user or renewing a certificate cannot wait.
 /// </summary>
-internal static class RefusedJob
+internal static class BlockedDeployment
 {
     /// <summary>
     /// Returns the urgent work that a CI job does even though its deployment was blocked: adding and removing logins, and renewing
@@ -18,10 +18,10 @@ internal static class RefusedJob
     /// </summary>
     public static IReadOnlyList<Command> UrgentCommandsAfter(Exception failure)
     {
-        if (Invocation.Current is not { IsJob: true } || HeldBackException.FindIn(failure) is not { } refusal) return [];
+        if (Invocation.Current is not { IsGitHubJob: true } || HeldBackException.FindIn(failure) is not { } refusal) return [];
 
         var renewal = new RenewDueCommand { IsForADeployment = true };
-        return refusal.IsIncomplete ? [renewal] : [new LoginsCommand(), renewal];
+        return refusal.IsCheckoutIncomplete ? [renewal] : [new LoginsCommand(), renewal];
     }
 
     private sealed record LoginsCommand : Command

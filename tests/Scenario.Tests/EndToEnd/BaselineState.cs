@@ -10,14 +10,14 @@ namespace Quorum.Scenarios.EndToEnd;
 /// <summary>
 /// Records the initial state of a cluster, its checkout and its SSM parameters, so that they can be reset for the next test.
 /// </summary>
-internal sealed class SettledState(Lab lab)
+internal sealed class BaselineState(Lab lab)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(4);
 
     /// <summary>SSM allows the name of a deleted parameter to be reused only after 30 seconds.</summary>
     private static readonly TimeSpan NameReuseDelay = TimeSpan.FromSeconds(31);
 
-    private readonly SettledContent _content = new(lab);
+    private readonly BaselineContent _content = new(lab);
     private Dictionary<string, byte[]> _files = [];
     private Dictionary<string, Parameter> _parameters = [];
     private string[] _slots = [];
@@ -40,7 +40,7 @@ internal sealed class SettledState(Lab lab)
     /// <returns>The reason why the cluster cannot be reused, or null if the reset succeeded.</returns>
     public async Task<string?> ResetAsync(bool previousTestFailed, bool keepsStreams)
     {
-        lab.Begin(TimeLimit);
+        lab.BeginScenario(TimeLimit);
         try
         {
             Require(lab.Profile == Lab.DefaultProfile, "the last day went on with another profile");

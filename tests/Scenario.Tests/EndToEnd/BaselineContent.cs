@@ -4,7 +4,7 @@ using static Quorum.Testing.GuaranteeViolatedException;
 namespace Quorum.Scenarios.EndToEnd;
 
 /// <summary>Records the initial content of a cluster, and later removes what a test has added.</summary>
-internal sealed class SettledContent(Lab lab)
+internal sealed class BaselineContent(Lab lab)
 {
     private const string SettingsPath = "/_cluster/settings?flat_settings=true";
 

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 namespace Quorum.Running.Unfinished;
 
 /// <summary>The conditions used in <see cref="UnfinishedWorkRules"/>. Each compares a new command with an unfinished command.</summary>
-internal static class Overlaps
+internal static class WorkConditions
 {
     /// <summary>
     /// The value that Destroy records before it deletes the cluster's volumes, so that later runs know that the deletion has begun.
@@ -17,45 +17,46 @@ internal static class Overlaps
 
     public static bool IsDeletingData(Advice _, WorkRecord earlier) => earlier.Goal == DeletingDataMarker;
 
-    public static bool CoversTheRestore(Advice arriving, WorkRecord earlier)
+    public static bool CoversTheRestore(Advice newCommand, WorkRecord earlier)
     {
-        if (IsFullRestore(WorkOption.Of(arriving))) return IsFullRestore(earlier.Options);
+        if (IsFullRestore(WorkOption.Of(newCommand))) return IsFullRestore(earlier.Options);
 
         var earlierIndices = earlier.ValueOf(Indices)?.Split('+');
         if (earlierIndices is null || earlier.ValueOf("--restore-features") is not null) return false;
 
-        var requested = ValueOf(arriving, Indices)?.Split('+') ?? [];
-        return HaveSameValues(arriving, earlier, "--restore-prefix") && earlierIndices.All(requested.Contains);
+        var requested = ValueOf(newCommand, Indices)?.Split('+') ?? [];
+        return HaveSameValues(newCommand, earlier, "--restore-prefix") && earlierIndices.All(requested.Contains);
     }
 
     /// <summary>
     /// Returns true if two MoveIn commands migrate the same indices from the same source. A command that abandons the migration
     /// (<c>--move-give-up</c>) also matches if it omits the source or the indices.
     /// </summary>
-    public static bool IsTheSameMove(Advice arriving, WorkRecord earlier) => MoveOptions.All(option =>
-        HaveSameValues(arriving, earlier, option) || (ValueOf(arriving, GiveUpOption) is not null && ValueOf(arriving, option) is null));
+    public static bool IsTheSameMove(Advice newCommand, WorkRecord earlier) => MoveOptions.All(option =>
+        HaveSameValues(newCommand, earlier, option)
+        || (ValueOf(newCommand, GiveUpOption) is not null && ValueOf(newCommand, option) is null));
 
     /// <summary>
     /// Returns true if a new MoveIn command finishes the work of an interrupted one. Both must belong to the same migration. If the
     /// interrupted command had <c>--move-last</c>, the new command must have that option too.
     /// </summary>
-    public static bool IsALaterRound(Advice arriving, WorkRecord earlier)
+    public static bool IsALaterRound(Advice newCommand, WorkRecord earlier)
     {
-        var isLast = arriving.Options.Any(option => option.Name == MoveLastOption);
+        var isLast = newCommand.Options.Any(option => option.Name == MoveLastOption);
         var wasLast = earlier.Options?.Any(option => option.Name == MoveLastOption) ?? false;
-        return IsTheSameMove(arriving, earlier) && HaveSameValues(arriving, earlier, GiveUpOption) && (isLast || !wasLast);
+        return IsTheSameMove(newCommand, earlier) && HaveSameValues(newCommand, earlier, GiveUpOption) && (isLast || !wasLast);
     }
 
-    public static bool HasBegunToAllowWrites(Advice arriving, WorkRecord earlier) =>
-        IsTheSameMove(arriving, earlier) && !string.IsNullOrEmpty(earlier.Goal);
+    public static bool HasBegunToAllowWrites(Advice newCommand, WorkRecord earlier) =>
+        IsTheSameMove(newCommand, earlier) && !string.IsNullOrEmpty(earlier.Goal);
 
-    public static bool RotatesTheLogin(Advice arriving, WorkRecord earlier) =>
-        IsTheSameLogin(arriving, earlier) && IsRotationAction(ValueOf(arriving, LoginAction));
+    public static bool RotatesTheLogin(Advice newCommand, WorkRecord earlier) =>
+        IsTheSameLogin(newCommand, earlier) && IsRotationAction(ValueOf(newCommand, LoginAction));
 
-    public static bool ReplacesTheLogin(Advice arriving, WorkRecord earlier)
+    public static bool ReplacesTheLogin(Advice newCommand, WorkRecord earlier)
     {
-        var removes = ValueOf(arriving, LoginAction) == "remove";
-        return IsTheSameLogin(arriving, earlier) && (removes || !IsRotationAction(earlier.ValueOf(LoginAction)));
+        var removes = ValueOf(newCommand, LoginAction) == "remove";
+        return IsTheSameLogin(newCommand, earlier) && (removes || !IsRotationAction(earlier.ValueOf(LoginAction)));
     }
 
     private static bool IsFullRestore(IReadOnlyList<WorkOption>? options) =>
@@ -63,11 +64,11 @@ internal static class Overlaps
 
     private static bool IsRotationAction(string? action) => action is "rotate" or "retire";
 
-    private static bool IsTheSameLogin(Advice arriving, WorkRecord earlier) =>
-        HaveSameValues(arriving, earlier, $"--{earlier.Command}-name".ToLowerInvariant());
+    private static bool IsTheSameLogin(Advice newCommand, WorkRecord earlier) =>
+        HaveSameValues(newCommand, earlier, $"--{earlier.Command}-name".ToLowerInvariant());
 
-    private static bool HaveSameValues(Advice arriving, WorkRecord earlier, params string[] options) =>
-        options.All(option => ValueOf(arriving, option) == earlier.ValueOf(option));
+    private static bool HaveSameValues(Advice newCommand, WorkRecord earlier, params string[] options) =>
+        options.All(option => ValueOf(newCommand, option) == earlier.ValueOf(option));
 
     private static string? ValueOf(Advice command, string option) =>
         WorkOption.Of(command).FirstOrDefault(each => each.Name == option)?.Value;
