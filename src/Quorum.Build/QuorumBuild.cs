@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using Nuke.Common;
 using Nuke.Common.IO;
 using Quorum.Build.Engine;
 

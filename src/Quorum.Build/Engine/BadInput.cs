@@ -6,7 +6,6 @@ using Quorum.Reporting;
 using Quorum.Reports;
 using Quorum.Running;
 using Quorum.Running.Display;
-using Quorum.Settings;
 
 namespace Quorum.Build.Engine;
 

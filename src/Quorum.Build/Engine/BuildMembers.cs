@@ -1,10 +1,8 @@
 using System.ComponentModel;
 using System.Reflection;
-using Nuke.Common;
 using Nuke.Common.CI.GitHubActions;
 using Nuke.Common.IO;
 using Nuke.Common.Tooling;
-using Quorum.Settings;
 
 namespace Quorum.Build.Engine;
 

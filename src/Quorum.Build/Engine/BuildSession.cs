@@ -5,7 +5,6 @@ using Quorum.Hosting;
 using Quorum.Reporting;
 using Quorum.Running;
 using Quorum.Running.Display;
-using Quorum.Settings;
 using Spectre.Console;
 
 namespace Quorum.Build.Engine;

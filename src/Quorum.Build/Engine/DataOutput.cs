@@ -1,7 +1,5 @@
-using Nuke.Common;
 using Quorum.Build.Targets;
 using Quorum.Foundation;
-using Quorum.Settings;
 using Spectre.Console;
 
 namespace Quorum.Build.Engine;

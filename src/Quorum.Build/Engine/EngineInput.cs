@@ -1,9 +1,7 @@
 using System.Reflection;
-using Nuke.Common;
 using Nuke.Common.Execution;
 using Nuke.Common.Utilities;
 using Quorum.Foundation;
-using Quorum.Settings;
 
 namespace Quorum.Build.Engine;
 

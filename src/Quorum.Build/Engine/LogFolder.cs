@@ -1,6 +1,5 @@
 using Nuke.Common.IO;
 using Quorum.Pipeline;
-using Quorum.Settings;
 
 namespace Quorum.Build.Engine;
 

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Nuke.Common;
 using Nuke.Common.Execution;
 using Quorum.Foundation;
 

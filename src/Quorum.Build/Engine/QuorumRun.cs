@@ -1,4 +1,3 @@
-using Nuke.Common;
 using Nuke.Common.Execution;
 using Quorum.Build.Targets;
 using Quorum.Foundation;
@@ -7,7 +6,6 @@ using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Running.Display;
-using Quorum.Settings;
 using Quorum.Updates;
 
 namespace Quorum.Build.Engine;

@@ -3,7 +3,6 @@ using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Reports;
 using Quorum.Running;
-using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Verification;
 using Spectre.Console;

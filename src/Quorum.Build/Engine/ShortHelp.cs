@@ -2,7 +2,6 @@ using Nuke.Common.Execution;
 using Quorum.Build.Targets;
 using Quorum.Foundation;
 using Quorum.Running.Display;
-using Quorum.Settings;
 
 namespace Quorum.Build.Engine;
 

@@ -1,6 +1,3 @@
-using Nuke.Common;
-using Quorum.Settings;
-
 namespace Quorum.Build;
 
 /// <summary>The targets that manage Elasticsearch logins for applications, log shippers and people.</summary>

@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Builds the image. Its tag is a hash of its content.</summary>

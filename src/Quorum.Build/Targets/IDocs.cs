@@ -1,8 +1,6 @@
-using Nuke.Common;
 using Quorum.Build.Engine;
 using Quorum.Documentation;
 using Quorum.Foundation;
-using Quorum.Settings;
 
 namespace Quorum.Build;
 

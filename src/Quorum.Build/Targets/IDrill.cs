@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Breaks a part of a live cluster on purpose, to prove that it recovers.</summary>

@@ -1,6 +1,4 @@
-using Nuke.Common;
 using Quorum.Build.Engine;
-using Quorum.Settings;
 
 namespace Quorum.Build;
 

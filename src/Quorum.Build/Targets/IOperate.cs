@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Maintenance between deployments: secrets, permissions, access, instances and rollback.</summary>

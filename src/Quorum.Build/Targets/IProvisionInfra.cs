@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Creates or updates the infrastructure that the Pulumi program in infra/ defines, on AWS or on the embedded AWS.</summary>

@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Pushes the image. A push succeeds only when ECR reports the image's digest.</summary>

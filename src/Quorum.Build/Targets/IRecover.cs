@@ -1,6 +1,3 @@
-using Nuke.Common;
-using Quorum.Settings;
-
 namespace Quorum.Build;
 
 /// <summary>Recovers data from a snapshot or from the other nodes.</summary>

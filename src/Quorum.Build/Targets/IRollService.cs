@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Rolls the nodes. A second run resumes where the first one stopped.</summary>

@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Runs the smoke test. Each check reports its name, what it observed, and how to fix a failure.</summary>

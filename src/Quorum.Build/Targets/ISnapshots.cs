@@ -1,5 +1,3 @@
-using Nuke.Common;
-
 namespace Quorum.Build;
 
 /// <summary>Takes a snapshot, and proves that it can be restored.</summary>

@@ -1,4 +1,3 @@
-using Nuke.Common;
 using Quorum.Build.Engine;
 
 namespace Quorum.Build;

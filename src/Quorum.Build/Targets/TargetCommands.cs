@@ -17,7 +17,6 @@ using Quorum.Roll.Back;
 using Quorum.Rotation;
 using Quorum.Running;
 using Quorum.Secrets;
-using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Snapshots;
 using Quorum.Status;
