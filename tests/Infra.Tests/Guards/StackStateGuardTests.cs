@@ -91,13 +91,19 @@ public sealed class StackStateGuardTests
     public async Task GitHubProvider_IsAdoptedOnlyWithTheClustersTag(string key, string suffix, bool isRefused)
     {
         var plan = new StackPlan([], 0, false, []) { Creates = [Stack.Resource(AwsTypes.GitHubProvider, "github-provider")] };
-        var iam = new TaggedProvider(key, Settings.ClusterName + suffix);
+        var iam = IamWithProviderTag(key, Settings.ClusterName + suffix);
         var check = new GitHubProviderCheck(Settings, _ => new(iam) { BaseAddress = new("http://127.0.0.1:1") }, default);
 
         var failure = await Record.ExceptionAsync(() => check.RequireAsync(plan));
 
         Assert.Equal(isRefused ? typeof(StageException) : null, failure?.GetType());
     }
+
+    private static StubHandler IamWithProviderTag(string key, string value) => new(_ => StubHandler.Response($"""
+        <GetOpenIDConnectProviderResponse><GetOpenIDConnectProviderResult>
+          <Tags><member><Key>{key}</Key><Value>{value}</Value></member></Tags>
+        </GetOpenIDConnectProviderResult></GetOpenIDConnectProviderResponse>
+        """));
 
     private static DuplicateVolumes Duplicates()
     {
@@ -112,18 +118,5 @@ public sealed class StackStateGuardTests
             ValueTask.FromResult(new InstanceSnapshot(default, [[new("i-1", new LaunchVersion("template", version))]]));
 
         public ValueTask TerminateAsync(string instanceId, CancellationToken cancellation) => throw new NotSupportedException();
-    }
-
-    private sealed class TaggedProvider(string key, string value) : HttpMessageHandler
-    {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var body = $"""
-                <GetOpenIDConnectProviderResponse><GetOpenIDConnectProviderResult>
-                  <Tags><member><Key>{key}</Key><Value>{value}</Value></member></Tags>
-                </GetOpenIDConnectProviderResult></GetOpenIDConnectProviderResponse>
-                """;
-            return Task.FromResult(new HttpResponseMessage { Content = new StringContent(body) });
-        }
     }
 }

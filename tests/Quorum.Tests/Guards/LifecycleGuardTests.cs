@@ -1,22 +1,20 @@
 using System.Text.Json;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Lifecycles;
 using Quorum.Snapshots.Restore;
 
 namespace Quorum.Tests.Guards;
 
-public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
+public sealed class LifecycleGuardTests
 {
     private readonly Dictionary<string, Dictionary<string, string>> _indices = [];
     private readonly List<string> _writes = [];
+    private readonly ManualClock _clock = new();
     private string _metadataResponse = "{}";
 
-    public DateTimeOffset Now { get; private set; }
-
-    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], LongTimeouts.Client);
+    private ElasticsearchClient Client => new(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
 
     [Theory]
     [InlineData(0, "", "true", false, true)]
@@ -33,9 +31,9 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
             [IlmSettings.PolicySetting] = policy,
             ["index.lifecycle.prefer_ilm"] = preferIlm,
         };
-        Now = DateTimeOffset.UnixEpoch.AddDays(1).AddSeconds(offsetSeconds) - LifecycleRule.ImminentDeletionWindow;
+        _clock.Now = DateTimeOffset.UnixEpoch.AddDays(1).AddSeconds(offsetSeconds) - LifecycleRule.ImminentDeletionWindow;
 
-        await new RestoredRetentions(Client, this, _ => { }) { IgnoresPolicies = ignoresPolicies }.ResetAgesAsync(["old"], default);
+        await new RestoredRetentions(Client, _clock, _ => { }) { IgnoresPolicies = ignoresPolicies }.ResetAgesAsync(["old"], default);
 
         Assert.Equal(isKept, _writes.Contains("/old/_settings"));
     }
@@ -67,7 +65,7 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
         _indices["complete"][IlmSettings.IndexingComplete] = "true";
         _metadataResponse = """{"metadata":{"indices":{"rolled":{"rollover_info":{"logs":{"time":1}}}}}}""";
 
-        var held = await new HeldIndexReader(Client, default).ReadAsync(Now);
+        var held = await new HeldIndexReader(Client, default).ReadAsync(_clock.Now);
 
         var locations = held.ToLookup(index => index.Position, index => index.Name);
         Assert.Equal(["complete", "old", "rolled"], locations[SeriesPosition.RolledOver]);
@@ -87,14 +85,12 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
         Assert.Equal(["shrink-ab12-books-1"], replaced.Indices);
     }
 
-    Task IClock.Delay(TimeSpan time, CancellationToken cancellation) => Task.CompletedTask;
-
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private HttpResponseMessage Respond(HttpRequestMessage request)
     {
         var isRead = request.Method == HttpMethod.Get;
         if (!isRead) _writes.Add(request.RequestUri!.AbsolutePath);
         var body = isRead ? Read(request.RequestUri!) : """{"acknowledged":true}""";
-        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(body, null, "application/json") });
+        return new() { Content = new StringContent(body, null, "application/json") };
     }
 
     private string Read(Uri address) => address.AbsolutePath.Split('/')[1..] switch
