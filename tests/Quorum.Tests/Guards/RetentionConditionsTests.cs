@@ -1,0 +1,62 @@
+using System.Text.Json.Nodes;
+using Quorum.Declarations;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class RetentionConditionsTests
+{
+    private static readonly Definition Deleting =
+        Parse(Kind.Ilm, "deleting", """{"policy":{"phases":{"delete":{"actions":{"delete":{}}}}}}""");
+
+    private static readonly Definition Keeping =
+        Parse(Kind.Ilm, "keeping", """{"policy":{"phases":{"warm":{"actions":{"readonly":{}}}}}}""");
+
+    private static readonly IndexSettings Index = new("logs-1", new Dictionary<string, string> { ["index.lifecycle.name"] = "deleting" });
+
+    [Theory]
+    [InlineData("deleting", false, true)]
+    [InlineData("deleting", true, false)]
+    [InlineData("keeping", false, false)]
+    public void Template_CutsARetentionOnlyIfItGetsAPolicyThatDeletes(string policy, bool isSkipped, bool cutsRetention)
+    {
+        var policies = new[] { Deleting, Keeping }.ToDictionary(each => each.Id);
+
+        Assert.Equal(cutsRetention, Retention.DescribeReductions(SwitchTo(policy, isSkipped), policies, policies).Any());
+    }
+
+    [Fact]
+    public void NewDefinition_WithThePolicyNameOfAnIndex_CutsItsRetentionOnlyAsALifecyclePolicy()
+    {
+        var component = new Definition(new(Kind.Component, Deleting.Id.Name), Deleting.Body);
+
+        Assert.Single(Retention.ReductionsForExisting(new(Verb.Create, Deleting.Id, Deleting, null, null), [Index]));
+        Assert.Empty(Retention.ReductionsForExisting(new(Verb.Create, component.Id, component, null, null), [Index]));
+    }
+
+    [Theory]
+    [InlineData("keeping", false, true)]
+    [InlineData("keeping", true, false)]
+    [InlineData("former", false, false)]
+    public void Template_HasANoteOnExistingIndicesOnlyIfItsBodyWillChange(string policy, bool isSkipped, bool hasNote)
+    {
+        var content = new ClusterContent();
+        content.Indices.Add(Index);
+        var change = SwitchTo(policy, isSkipped);
+
+        Assert.Equal(hasNote, ExistingIndices.NoteOn(change, content, [change.Wanted!]) is not null);
+    }
+
+    private static Change SwitchTo(string policy, bool isSkipped)
+    {
+        var wanted = Template(policy);
+        return new(isSkipped ? Verb.Skip : Verb.Update, wanted.Id, wanted, Template("former"), null);
+    }
+
+    private static Definition Template(string policy) => Parse(
+        Kind.Template,
+        "logs",
+        $$"""{ "index_patterns": ["logs-*"], "template": { "settings": { "lifecycle": { "name": "{{policy}}" } } } }""");
+
+    private static Definition Parse(Kind kind, string name, string json) => new(new(kind, name), JsonNode.Parse(json)!);
+}
