@@ -1,0 +1,23 @@
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class SecretSettingNameTests
+{
+    [Theory]
+    [InlineData("azure.client.default.key", true)]
+    [InlineData("plugin.password", true)]
+    [InlineData("azure.client.default.timeout", false)]
+    public void Name_OfASecureSettingOrAPassword_IsASecret(string name, bool isSecret) =>
+        Assert.Equal(isSecret, SecretSettings.IsSecret(name));
+
+    [Fact]
+    public void Variable_InASettingWithASecureName_IsReportedOnlyForElasticsearch()
+    {
+        var setting = new Setting(1, "xpack.any.client_secret", ["${SECRET}"], "");
+
+        Assert.True(SecretSettings.Report(ImageKind.Elasticsearch, "elasticsearch.yml", setting, new Findings()));
+        Assert.False(SecretSettings.Report(ImageKind.Kibana, "kibana.yml", setting, new Findings()));
+    }
+}
