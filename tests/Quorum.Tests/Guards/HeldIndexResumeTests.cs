@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
 using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Tests.Guards;
