@@ -74,7 +74,7 @@ public sealed class NodeGuardsTests : GuardScenario
     }
 
     [Fact]
-    public async Task Cluster_WithoutItsSecurityIndexOrItsQuorum_IsNotRolled()
+    public async Task Roll_WithoutTheSecurityIndexOrTheQuorum_IsRefused()
     {
         await Lab.RemoveSecurityReplicaAsync();
         await Lab.LoseVolumesAsync(await Lab.PrimarySlotAsync(Lab.SecurityIndex));
