@@ -67,8 +67,8 @@ internal sealed record Advice(string Target, string? Argument = null)
     {
         nameof(Docs) or "--help" => false,
         nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "Kibana" or "LocalDown" =>
-            kind == OptionPropagation.Address,
-        nameof(StartSlots) or "Restart" or "RenewDue" or "History" => kind == OptionPropagation.Address,
+            kind == OptionPropagation.Connection,
+        nameof(StartSlots) or "Restart" or "RenewDue" or "History" => kind == OptionPropagation.Connection,
         _ => kind != OptionPropagation.Never,
     };
 

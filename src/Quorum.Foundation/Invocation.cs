@@ -62,7 +62,7 @@ internal sealed class Invocation(
     /// <summary>Returns the arguments of this run that must be added to the suggested command.</summary>
     public IEnumerable<string> PropagatedArguments(Advice advice)
     {
-        if (!advice.InheritsOptions(OptionPropagation.Address) || TargetsOtherProfile(advice)) return [];
+        if (!advice.InheritsOptions(OptionPropagation.Connection) || TargetsOtherProfile(advice)) return [];
 
         var adviceOptions = advice.Options.ToLookup(option => option.Name, option => option.Value);
         var words = options
@@ -79,9 +79,9 @@ internal sealed class Invocation(
     /// </summary>
     public IEnumerable<(string Name, string? Value)> ConfigurationOptions(Advice command)
     {
-        if (!command.InheritsOptions(OptionPropagation.Shape)) yield break;
+        if (!command.InheritsOptions(OptionPropagation.Configuration)) yield break;
 
-        foreach (var option in options.Where(each => each.Propagation == OptionPropagation.Shape || each.Name == "--infra-options"))
+        foreach (var option in options.Where(each => each.Propagation == OptionPropagation.Configuration || each.Name == "--infra-options"))
         {
             var words = ArgumentsOf(option.Name);
             if (words is []) continue;

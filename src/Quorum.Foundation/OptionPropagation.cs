@@ -10,8 +10,8 @@ internal enum OptionPropagation
     /// This kind of command-line option selects the cluster or the connection to it. Quorum copies it into suggested follow-up commands, so
     /// that they reach the same cluster.
     /// </summary>
-    Address,
+    Connection,
 
     /// <summary>The option changes the cluster's configuration. A later deployment without it would undo that change.</summary>
-    Shape,
+    Configuration,
 }

@@ -53,7 +53,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         _ = NetworkLimitsOnly(lab);
         var load = new BackgroundLoad(lab, seed);
         await load.CreateLargeIndicesAsync();
-        load.OnCluster(load.RelocateShards);
+        load.RunIfMasterElected(load.RelocateShards);
         load._generatorTask = load.GenerateAsync();
         return load;
     }
@@ -68,7 +68,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 
     private async Task CreateLargeIndicesAsync()
     {
-        OnCluster(state =>
+        RunIfMasterElected(state =>
         {
             for (var number = 0; number < LargeIndexCount; number++)
                 Model.CreateIndex(state.Master!, $"{Prefix}large-{number}", shards: 2, replicas: 1, bytesPerShard: ShardBytes);
@@ -92,14 +92,14 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 
     private async Task RunRandomEventAsync(int tick)
     {
-        OnCluster(WriteDocument);
-        OnCluster(RelocateShards);
-        if (tick % 20 == 3) OnCluster(RollOver);
-        if (tick % 45 == 1) OnCluster(ChangeTier);
+        RunIfMasterElected(WriteDocument);
+        RunIfMasterElected(RelocateShards);
+        if (tick % 20 == 3) RunIfMasterElected(RollOver);
+        if (tick % 45 == 1) RunIfMasterElected(ChangeTier);
         if (tick % 60 == 0) await TryAsync(() => BeginSnapshotAsync(tick));
     }
 
-    private void OnCluster(Action<ClusterState> runEvent) => _lab.World.Do(() =>
+    private void RunIfMasterElected(Action<ClusterState> runEvent) => _lab.World.Do(() =>
     {
         if (Model.Cluster is { Master: { } master } state && Model.HasMaster(master)) runEvent(state);
     });

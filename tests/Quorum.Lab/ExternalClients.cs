@@ -9,7 +9,7 @@ namespace Quorum.Testing;
 internal sealed record ClientObservations(
     int Acknowledged, int Lost, int Polls, int RedPolls, IReadOnlyList<TimeSpan> MasterOutages, int FewestVoters)
 {
-    public bool IsUnharmed(int handovers) =>
+    public bool ShowsNoDisruption(int handovers) =>
         this is { Acknowledged: > 0, Lost: 0, Polls: > 0, RedPolls: 0, FewestVoters: >= 3 } && MasterOutages.Count <= handovers;
 
     public override string ToString() =>
@@ -41,10 +41,10 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
         for (var number = 0; _lastDocumentId == 0 && number < Indices; number++)
             await RequireAsync(HttpMethod.Put, $"/{Index(number)}", new { settings = new { number_of_replicas = CopiesPerShard - 1 } });
         await RequireAsync(HttpMethod.Get, SettledHealthPath);
-        var (before, changing) = (_acknowledged.Count, change());
-        var watching = WatchAsync(changing);
-        await Task.WhenAll(changing, watching, WriteAsync(changing));
-        return await watching with { Acknowledged = _acknowledged.Count - before, Lost = await CountLostAsync() };
+        var (before, changeTask) = (_acknowledged.Count, change());
+        var watchTask = WatchAsync(changeTask);
+        await Task.WhenAll(changeTask, watchTask, WriteAsync(changeTask));
+        return await watchTask with { Acknowledged = _acknowledged.Count - before, Lost = await CountLostAsync() };
     }
 
     private async Task WriteAsync(Task change)

@@ -165,7 +165,7 @@ internal sealed partial class Lab
         if (hooks.Columns is { } columns) (console.Profile.Width, console.Profile.Capabilities.Interactive) = (columns, true);
 
         var isVerbose = hooks.Columns is null || input.Text("Verbosity")?.ToLowerInvariant() == "verbose";
-        var display = new ConsoleDisplay(console, console) { ShowsEverything = isVerbose, Prompt = hooks.Prompt };
+        var display = new ConsoleDisplay(console, console) { ShowsAllProgress = isVerbose, Prompt = hooks.Prompt };
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, hooks.CtrlC);
         await using var runner = new CommandRunner(settings, hooks.Clock ?? Clock, plan, display)
         {

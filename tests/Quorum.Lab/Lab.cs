@@ -149,7 +149,7 @@ internal sealed partial class Lab : IAsyncDisposable
         SetParameters(setup);
         if (setup.Steps is []) return;
 
-        foreach (var step in setup.Steps) await step.Take(this);
+        foreach (var step in setup.Steps) await step.Run(this);
         await UntilAsync(IsGreenAndComplete);
         if (IsReal) await RequireRealNodesAsync();
         else await RestoreAsync(SavedStates[(setup.Key, Mode)] = await SaveAsync());

@@ -4,13 +4,13 @@ namespace Quorum.Testing;
 /// <param name="Time">The time to which a virtual clock is set when this state is restored.</param>
 internal sealed record SavedState(IReadOnlyList<string> Folders, IReadOnlyList<SavedState.SavedFile> Files, DateTimeOffset Time)
 {
-    private static readonly EnumerationOptions WithoutLinks =
+    private static readonly EnumerationOptions SkipLinksOptions =
         new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
 
     public static SavedState Read(string root, DateTimeOffset time)
     {
-        var folders = Directory.EnumerateDirectories(root, "*", WithoutLinks).Select(folder => Path.GetRelativePath(root, folder));
-        var files = new DirectoryInfo(root).EnumerateFiles("*", WithoutLinks).Select(file =>
+        var folders = Directory.EnumerateDirectories(root, "*", SkipLinksOptions).Select(folder => Path.GetRelativePath(root, folder));
+        var files = new DirectoryInfo(root).EnumerateFiles("*", SkipLinksOptions).Select(file =>
             new SavedFile(Path.GetRelativePath(root, file.FullName), File.ReadAllBytes(file.FullName), file.UnixFileMode));
         return new([.. folders], [.. files], time);
     }
@@ -19,7 +19,7 @@ internal sealed record SavedState(IReadOnlyList<string> Folders, IReadOnlyList<S
     public void WriteTo(string root)
     {
         foreach (var folder in Directory.GetDirectories(root)) Testing.Folders.Delete(folder);
-        foreach (var file in Directory.GetFiles(root, "*", WithoutLinks)) File.Delete(file);
+        foreach (var file in Directory.GetFiles(root, "*", SkipLinksOptions)) File.Delete(file);
 
         foreach (var folder in Folders) Directory.CreateDirectory(Path.Combine(root, folder));
         foreach (var file in Files)

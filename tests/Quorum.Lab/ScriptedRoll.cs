@@ -17,10 +17,10 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
     private readonly TimeSpan _pollInterval = RollPolicies.For(lab.Settings).Poll.Longest;
 
     /// <summary>https://www.elastic.co/guide/en/elasticsearch/reference/8.17/restart-cluster.html#restart-cluster-rolling</summary>
-    public static Task<RollMeasurement> CarefulAsync(Lab lab) => RunAsync(lab, waitsForShards: true);
+    public static Task<RollMeasurement> WaitingForGreenAsync(Lab lab) => RunAsync(lab, waitsForShards: true);
 
     /// <summary>The next one as soon as the last one is in the cluster again, whatever its shards do.</summary>
-    public static Task<RollMeasurement> CarelessAsync(Lab lab) => RunAsync(lab, waitsForShards: false);
+    public static Task<RollMeasurement> WithoutWaitingAsync(Lab lab) => RunAsync(lab, waitsForShards: false);
 
     private static async Task<RollMeasurement> RunAsync(Lab lab, bool waitsForShards)
     {

@@ -4,7 +4,7 @@ namespace Quorum.Testing;
 /// The initial state of a lab for a scenario. With simulated nodes, each state is created once per process and then reused.
 /// </summary>
 /// <param name="Parameters">Parameters that are set before the first step, in addition to the lab's defaults.</param>
-internal sealed record Shape((string Name, string Value)[] Parameters, (string Name, Func<Lab, Task> Take)[] Steps)
+internal sealed record Shape((string Name, string Value)[] Parameters, (string Name, Func<Lab, Task> Run)[] Steps)
 {
     /// <summary>A checkout that is configured for three slots, and in which no command has run yet.</summary>
     public static Shape Empty { get; } = new([], []);

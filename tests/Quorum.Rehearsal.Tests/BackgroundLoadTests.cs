@@ -25,7 +25,7 @@ public sealed class BackgroundLoadTests
     private static readonly Dictionary<string, (string Invariant, Hooks Bug)> Bugs = new()
     {
         ["a copy that moves into the set counts as outside"] = ("copy-outside-set", AlterCopies(copy => copy with { Target = copy.Slot })),
-        ["a recovering copy counts as started"] = ("recovered-first", RecoveringIsStarted),
+        ["a recovering copy counts as started"] = ("recovered-first", ShowsRecoveringAsStarted),
         ["a snapshot needs no primary"] = ("snapshot", AlterView(observed => observed with { Unsaved = new HashSet<(string, int)>() })),
         ["the target of a downsample may be stopped"] = ("copy-outside-set", AlterView(WithoutDownsamples)),
         ["any move blocks any set"] =
@@ -34,7 +34,7 @@ public sealed class BackgroundLoadTests
 
     public static TheoryData<string> BugNames => [.. Bugs.Keys];
 
-    private static Hooks RecoveringIsStarted => AlterView(observed => WithCopies(
+    private static Hooks ShowsRecoveringAsStarted => AlterView(observed => WithCopies(
         observed with
         {
             Initializing = 0,

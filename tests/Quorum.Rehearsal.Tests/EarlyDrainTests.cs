@@ -11,7 +11,8 @@ public sealed class EarlyDrainTests
     [Theory]
     [InlineData(130, true, 0)]
     [InlineData(600, false, 2)]
-    public void NextSet_DuringARecovery_LeavesTheBalancerForThreeMinutesAtMost(int recoverySeconds, bool savesAWait, int putBackCount)
+    public void NextSet_DuringARecovery_LeavesTheBalancerForThreeMinutesAtMost(
+        int recoverySeconds, bool skipsBalancerWait, int putBackCount)
     {
         var roll = RollWithRecovery(recoverySeconds);
         List<Decision> decisions = [];
@@ -20,7 +21,7 @@ public sealed class EarlyDrainTests
 
         Assert.Equal(2, decisions.Count(each => each.Kind == DecisionKind.DrainEarly));
         Assert.Equal(putBackCount, decisions.Count(each => each.Kind == DecisionKind.PutBack));
-        Assert.Equal(savesAWait, decisions.Count(each => each.For == WaitFor.Balancer) < roll.Stopped.Count());
+        Assert.Equal(skipsBalancerWait, decisions.Count(each => each.For == WaitFor.Balancer) < roll.Stopped.Count());
         roll.AssertEachStoppedOnce();
     }
 

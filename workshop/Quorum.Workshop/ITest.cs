@@ -59,8 +59,8 @@ public interface ITest : IStage
         return Session.RunAndReportAsync(run, IsChosen, part, command);
 
         bool IsChosen(TestCase test) =>
-            test.EndToEndName is null && (TestName is null ? IsInTheTiers(test) : test.DisplayName.Contains(TestName));
+            test.EndToEndName is null && (TestName is null ? IsInChosenTiers(test) : test.DisplayName.Contains(TestName));
 
-        bool IsInTheTiers(TestCase test) => test.IsInterruptionTest ? tiers is [Tier.Scheduled] : tiers.Contains(test.Tier);
+        bool IsInChosenTiers(TestCase test) => test.IsInterruptionTest ? tiers is [Tier.Scheduled] : tiers.Contains(test.Tier);
     });
 }

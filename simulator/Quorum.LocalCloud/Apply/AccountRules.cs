@@ -116,7 +116,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
     {
         var existing = _inventory.Volumes.Find(known => known.Group == KeyOf(volume) && known.Tags.ContainsKey(GraphResource.SlotTag));
         var size = existing?.SizeGiB;
-        if (volume.Number("size") > size && world.Get<InjectedEc2Faults>().BeingModified.Contains(existing!.Id))
+        if (volume.Number("size") > size && world.Get<InjectedEc2Faults>().ModifyingVolumes.Contains(existing!.Id))
             yield return $"IncorrectModificationState: Volume {existing.Id} cannot be modified in modification state OPTIMIZING";
         if (volume.Number("size") < size)
             yield return $"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)";

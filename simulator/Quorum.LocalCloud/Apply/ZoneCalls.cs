@@ -71,7 +71,7 @@ internal sealed class ZoneCalls(World world)
         // In the simulator, the hosted zones of different stacks have the same ID, so list the slot records of all matching zones.
         var slotHostNames = from each in Account.OfType(ResourceTypes.Zone)
                             where each.Id == zone.Id
-                            from instance in Inventory.NamedSlotsOf(Inventory.SiteOf(each.Stack))
+                            from instance in Inventory.SlotsWithDns(Inventory.SiteOf(each.Stack))
                             select $"{instance.Slot}.{each.AwsName}";
         var names = declaredRecords.Select(record => record.AwsName).Concat(slotHostNames);
         var records = names.Select(name => new XElement("ResourceRecordSet", new XElement("Name", $"{name}.")));

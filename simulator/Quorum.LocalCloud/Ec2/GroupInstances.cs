@@ -31,7 +31,7 @@ internal static class GroupInstances
     {
         if (!inventory.Groups.TryGetValue(instance.Group, out var group) || group.LaunchesSpot == instance.IsSpot) return;
 
-        if (PendingOf(inventory, instance.Group) is null)
+        if (FindPending(inventory, instance.Group) is null)
         {
             if (SuccessorOf(world, inventory, group, instance) is not { } successor) return;
 
@@ -72,7 +72,7 @@ internal static class GroupInstances
         if (!inventory.Groups.TryGetValue(ended.Group, out var group) || inventory.InstanceOf(ended.Group) is not null) return;
         var cluster = world.Get<EcsModel>().FindCluster(ended.Cluster);
         if (cluster is null && ended.Slot.Length > 0) return;
-        if ((PendingOf(inventory, ended.Group) ?? SuccessorOf(world, inventory, group, ended)) is not { } pending) return;
+        if ((FindPending(inventory, ended.Group) ?? SuccessorOf(world, inventory, group, ended)) is not { } pending) return;
 
         var next = pending with { State = InventoryInstance.Running };
         inventory.Instances.Remove(pending);
@@ -82,7 +82,7 @@ internal static class GroupInstances
         MatchPurchaseOption(world, inventory, next);
     });
 
-    private static InventoryInstance? PendingOf(Inventory inventory, string group) =>
+    private static InventoryInstance? FindPending(Inventory inventory, string group) =>
         inventory.Instances.Find(instance => instance.Group == group && instance.State == InventoryInstance.Pending);
 
     /// <returns>Null when the group cannot launch an instance now.</returns>
@@ -115,7 +115,7 @@ internal static class GroupInstances
     public static string? AvailableTypeFor(World world, GroupTemplate group, TemplateVersion version, string zone)
     {
         IEnumerable<string> types = group.IsEmpty || group.LacksTargetGroup ? [] : group.Types ?? [version.Type];
-        return types.FirstOrDefault(type => !world.Get<InjectedEc2Faults>().WithoutCapacity.Contains((zone, type)));
+        return types.FirstOrDefault(type => !world.Get<InjectedEc2Faults>().CapacityShortages.Contains((zone, type)));
     }
 
     /// <summary>The machine under the container instance is gone.</summary>

@@ -3,7 +3,7 @@ namespace Quorum.LocalCloud.Ec2;
 /// <summary>The faults injected into the account's instances and volumes. They are lost when the process exits.</summary>
 internal sealed class InjectedEc2Faults
 {
-    public HashSet<(string Zone, string Type)> WithoutCapacity { get; } = [];
+    public HashSet<(string Zone, string Type)> CapacityShortages { get; } = [];
 
     /// <summary>The instances and volumes that fail their status checks.</summary>
     public HashSet<string> ImpairedResources { get; } = [];
@@ -12,7 +12,7 @@ internal sealed class InjectedEc2Faults
     public HashSet<string> DamagedVolumes { get; } = [];
 
     /// <summary>The volumes that EBS refuses to modify because an earlier modification is still in progress.</summary>
-    public HashSet<string> BeingModified { get; } = [];
+    public HashSet<string> ModifyingVolumes { get; } = [];
 
     /// <summary>
     /// The volumes that are stuck attached to a terminated instance. Each entry holds the instance ID and whether a forced detach succeeds.

@@ -50,9 +50,10 @@ internal static class ClusterSettings
     {
         // A wildcard key with a null value resets several settings at once.
         if (key.EndsWith('*') && value is null) return;
-        var isObeyed = Defaults.ContainsKey(key) || IsOneOf(SimulatedWithoutDefault, key) || IsOneOf(StoredWithoutEffect, key);
+        var isSupported = Defaults.ContainsKey(key) || IsOneOf(SimulatedWithoutDefault, key) || IsOneOf(StoredWithoutEffect, key);
         var known = KnownSettings.For(call.Node.Version.Major, call.Node.Version.Minor);
-        if (!isObeyed && !NodeSettings.Knows(call.Node.Version, key)) throw RestError.Argument($"{scope} setting [{key}], not recognized");
+        if (!isSupported && !NodeSettings.Knows(call.Node.Version, key))
+            throw RestError.Argument($"{scope} setting [{key}], not recognized");
         if (known.Contains(key) && !known.MatchesOnlyModulePattern(key) && !Vocabulary.DynamicSettings.Contains(key))
             throw RestError.Argument($"{scope} setting [{key}], not dynamically updateable");
         if (IsOneOf(["cluster.max_*", "search.max_buckets", "search.max_open_scroll_context"], key) && !uint.TryParse(value ?? "0", out _))
@@ -66,7 +67,7 @@ internal static class ClusterSettings
         if (value is not null && valueFormat?.ExpectedIfInvalid(value) is not null)
             throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
         var isAbsolute = key.Contains(".disk.watermark.") && value?.EndsWith('%') == false && !double.TryParse(value, out _);
-        if (value is not null && (!isObeyed || isAbsolute)) call.StoresOnly($"the setting {key}");
+        if (value is not null && (!isSupported || isAbsolute)) call.StoresOnly($"the setting {key}");
     }
 
     private static bool IsOneOf(string[] patterns, string key) =>

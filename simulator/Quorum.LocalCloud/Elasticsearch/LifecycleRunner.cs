@@ -84,6 +84,6 @@ internal sealed class LifecycleRunner(World world, ClusterModel model, Rest rest
         var age = TimeSpan.FromMilliseconds(NowMillis - AgeOriginOf(index, progress));
         if (age < TimeValue.Parse($"{phases[name]!["min_age"]}")) return null;
 
-        return LifecycleSteps.First(progress with { Phase = name, CachedPhase = phases[name]!.ToJsonString() });
+        return LifecycleSteps.FirstStep(progress with { Phase = name, CachedPhase = phases[name]!.ToJsonString() });
     }
 }

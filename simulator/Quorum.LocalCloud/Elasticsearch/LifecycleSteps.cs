@@ -26,20 +26,20 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
 
     private ElasticsearchNode Master => state.Master!;
 
-    public static LifecycleProgress First(LifecycleProgress progress) => FirstAmong(StepOrder, progress);
+    public static LifecycleProgress FirstStep(LifecycleProgress progress) => FirstAmong(StepOrder, progress);
 
     /// <returns>The next step, or null if the index stays at this one.</returns>
     public LifecycleProgress? RunStep(LifecycleProgress progress, bool isPoll) => progress.Step switch
     {
         "check-rollover-ready" when isPoll => RollOver(progress),
-        WaitForLeases or "check-ts-end-time-passed" or "segment-count" when isPoll => Next(progress),
+        WaitForLeases or "check-ts-end-time-passed" or "segment-count" when isPoll => NextStep(progress),
         "allocate" =>
             PutSetting(progress, "index.number_of_replicas", $"{ActionsOf(progress)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
         "migrate" =>
             PutSetting(progress, IndexState.TierSetting, progress.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
-        "check-allocation" or "check-migration" when AllCopiesActive(index) => Next(progress),
+        "check-allocation" or "check-migration" when AllCopiesActive(index) => NextStep(progress),
         "branch-check-prerequisites" =>
-            ShrinksToOneShard(progress) ? Next(progress) : Next(progress with { Step = "shrunk-shards-allocated" }),
+            ShrinksToOneShard(progress) ? NextStep(progress) : NextStep(progress with { Step = "shrunk-shards-allocated" }),
         "set-single-node-allocation" when index.Shards[0].Primary.Node is { } node => PinToShrinkNode(progress, node),
         "check-shrink-allocation" when index.Shards.All(HasCopyOnShrinkNode) => Shrink(progress),
         "shrunk-shards-allocated" when state.Index(progress.ShrinkTarget ?? "") is { } target && AllCopiesActive(target) =>
@@ -51,7 +51,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
     private static JsonNode ActionsOf(LifecycleProgress progress) =>
         JsonNode.Parse(progress.CachedPhase ?? "{}")!["actions"] ?? new JsonObject();
 
-    private static LifecycleProgress Next(LifecycleProgress progress) =>
+    private static LifecycleProgress NextStep(LifecycleProgress progress) =>
         FirstAmong(StepOrder.SkipWhile(step => step != (progress.Action, progress.Step)).Skip(1), progress);
 
     private static LifecycleProgress FirstAmong(IEnumerable<(string Action, string Step)> steps, LifecycleProgress progress)
@@ -79,7 +79,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         if ((Rest.StreamOf(index) ?? index.Settings.GetValueOrDefault(RolloverAlias)) is not { } rolloverTarget) return null;
 
         // Elasticsearch does not look up the time of the rollover if this setting is already on, so the age starts again.
-        if (index.Settings.GetValueOrDefault(IndexingComplete) == "true") return Next(progress with { Date = nowMillis });
+        if (index.Settings.GetValueOrDefault(IndexingComplete) == "true") return NextStep(progress with { Date = nowMillis });
 
         try
         {
@@ -119,7 +119,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         });
 
         // Elasticsearch's random ID has four characters, of which any can be a hyphen.
-        return Next(progress with { ShrinkTarget = $"shrink-{nowMillis / 1000 % 4096:x3}--{index.Name}" });
+        return NextStep(progress with { ShrinkTarget = $"shrink-{nowMillis / 1000 % 4096:x3}--{index.Name}" });
     }
 
     private LifecycleProgress Shrink(LifecycleProgress progress)
@@ -135,7 +135,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
             Rollovers = null,
         };
         model.CreateIndex(Master, progress.ShrinkTarget!, shards: 1, index.Replicas, settings, seed: [[.. Documents()]], outline: outline);
-        return Next(progress);
+        return NextStep(progress);
     }
 
     private LifecycleProgress? ReplaceWithShrunken(LifecycleProgress progress, IndexState target)
@@ -144,7 +144,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         var aliases = index.Outline.Aliases.ToDictionary();
         if (!isInStream) aliases[index.Name] = "{}";
 
-        var outline = target.Outline with { Aliases = aliases, IsOutsideStream = !isInStream, Lifecycle = Next(progress) };
+        var outline = target.Outline with { Aliases = aliases, IsOutsideStream = !isInStream, Lifecycle = NextStep(progress) };
         model.PutOutlines(Master, new Dictionary<string, IndexOutline> { [target.Name] = outline });
         model.DeleteIndex(Master, index.Name);
         return null;
@@ -160,6 +160,6 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
     private LifecycleProgress PutSetting(LifecycleProgress progress, string setting, string value)
     {
         model.PutIndexSettings(Master, index, new Dictionary<string, string?> { [setting] = value });
-        return Next(progress);
+        return NextStep(progress);
     }
 }

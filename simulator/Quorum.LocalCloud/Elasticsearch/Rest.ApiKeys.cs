@@ -27,7 +27,7 @@ public sealed partial class Rest
         RequireSecurityIndex(state);
 
         var filter = ApiKeyFilter.Of(call);
-        var keys = filter.From(ApiKeys.All(state), caller);
+        var keys = filter.Apply(ApiKeys.All(state), caller);
         var isUnknownId = filter.Ids is not null && keys.Count == 0;
         return RestReply.Of(new { api_keys = keys.Select(DescribeApiKey) }, isUnknownId ? 404 : 200);
     }
@@ -136,7 +136,7 @@ public sealed partial class Rest
         UpdateOutcome Invalidate(ClusterState state)
         {
             RequireSecurityIndex(state);
-            foreach (var key in filter.From(ApiKeys.All(state), caller).Where(key => key.Invalidation is null))
+            foreach (var key in filter.Apply(ApiKeys.All(state), caller).Where(key => key.Invalidation is null))
             {
                 var document = SecurityDocuments.Text(key with { Invalidation = world.UtcNow.ToUnixTimeMilliseconds() });
                 var outcome = model.PutSecurity(call.Node, ApiKeys.DocumentId(key.Id), document);

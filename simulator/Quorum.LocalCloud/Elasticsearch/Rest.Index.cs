@@ -190,15 +190,16 @@ public sealed partial class Rest
         return knowsAll ? !Vocabulary.IndexSettings.Contains(key) : Vocabulary.IndexSettings.Suggest(key) is not null;
     }
 
-    /// <param name="open">The index whose settings change; null for a new one.</param>
-    private static void CheckIndexSetting(RestCall call, string key, IndexState? open = null)
+    /// <param name="changedIndex">The index whose settings change; null for a new one.</param>
+    private static void CheckIndexSetting(RestCall call, string key, IndexState? changedIndex = null)
     {
         if (IsUnknownSetting(call, key)) throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
         if (!Matches(ModelledIndexSettings, key))
             call.StoresOnly(Matches(["index.analysis.*"], key) ? "index.analysis" : $"the setting {key}");
-        if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Contains(key)
+        if (changedIndex is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Contains(key)
             && !Vocabulary.DynamicSettings.Contains(key))
-            throw RestError.Argument($"Can't update non dynamic settings [[{key}]] for open indices [[{open.Name}/{open.Uuid}]]");
+            throw RestError.Argument(
+                $"Can't update non dynamic settings [[{key}]] for open indices [[{changedIndex.Name}/{changedIndex.Uuid}]]");
     }
 
     private static void CheckAllocationSetting(string key, string? value)
@@ -276,19 +277,20 @@ public sealed partial class Rest
     {
         var changes = new Dictionary<string, string?> { [IndexState.WriteBlockSetting] = "true" };
         if (call.Node.Version >= new ElasticsearchVersion(8, 18, 0)) changes[IndexState.VerifiedSetting] = "true";
-        List<IndexState> open = [];
+        List<IndexState> newlyBlocked = [];
         return UpdateAsync(
             call,
             state =>
             {
-                open = [.. Find(state, call).Where(index => changes.Any(each => index.Settings.GetValueOrDefault(each.Key) != each.Value))];
-                return UpdateEach(open, index => model.PutIndexSettings(call.Node, index, changes));
+                newlyBlocked =
+                    [.. Find(state, call).Where(index => changes.Any(each => index.Settings.GetValueOrDefault(each.Key) != each.Value))];
+                return UpdateEach(newlyBlocked, index => model.PutIndexSettings(call.Node, index, changes));
             },
             _ => new
             {
                 acknowledged = true,
-                shards_acknowledged = open.Count > 0,
-                indices = open.Select(index => new { name = index.Name, blocked = true }),
+                shards_acknowledged = newlyBlocked.Count > 0,
+                indices = newlyBlocked.Select(index => new { name = index.Name, blocked = true }),
             });
     }
 

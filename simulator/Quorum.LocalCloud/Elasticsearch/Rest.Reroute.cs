@@ -31,7 +31,7 @@ public sealed partial class Rest
         var shard = index.Shards.FirstOrDefault(each => $"{each.Number}" == $"{command["shard"]}")
             ?? throw new RestError(404, "shard_not_found_exception", "no such shard");
         if (kind == CancelCopy) return PrepareCancel(call, shard, node, allowsPrimary: $"{command["allow_primary"]}" == "true");
-        if (kind == MoveCopy) return MoveStep(call, state, shard, node, DataNode(state, $"{command["to_node"]}"));
+        if (kind == MoveCopy) return PrepareMove(call, state, shard, node, DataNode(state, $"{command["to_node"]}"));
 
         if (shard.Primary.State != CopyState.Unassigned)
             throw RestError.Argument($"[{kind}] primary {shard} is already assigned");
@@ -50,7 +50,8 @@ public sealed partial class Rest
         state.Nodes.Find(each => each.Roles.HoldsData() && (each.Name == name || each.Id == name))
         ?? throw RestError.Argument($"failed to resolve [{name}], no matching nodes");
 
-    private Func<UpdateOutcome> MoveStep(RestCall call, ClusterState state, ShardGroup shard, ElasticsearchNode from, ElasticsearchNode to)
+    private Func<UpdateOutcome> PrepareMove(
+        RestCall call, ClusterState state, ShardGroup shard, ElasticsearchNode from, ElasticsearchNode to)
     {
         var copy = shard.Copies.Find(each => each.Node == from && each.State == CopyState.Started)
             ?? throw RestError.Argument($"[move_allocation] can't move {shard.Number}, it is not started on node {{{from.Name}}}");

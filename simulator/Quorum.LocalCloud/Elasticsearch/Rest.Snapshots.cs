@@ -11,7 +11,7 @@ public sealed partial class Rest
     private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(1);
 
     private const int MaxMetadataBytes = 1024, SortKeyDigits = 15;
-    private static readonly ElasticsearchVersion FirstWithoutIndexNames = new(8, 3, 0);
+    private static readonly ElasticsearchVersion IndexNamesParamSince = new(8, 3, 0);
 
     /// <summary>The features whose state a simulated snapshot can contain.</summary>
     private const string SecurityFeature = "security", KibanaFeature = "kibana";
@@ -94,7 +94,7 @@ public sealed partial class Rest
 
     private object Snapshots(RestCall call, ClusterState state)
     {
-        if (call.Query("index_names") is not null && call.Node.Version < FirstWithoutIndexNames)
+        if (call.Query("index_names") is not null && call.Node.Version < IndexNamesParamSince)
             throw RestError.Argument($"request [{call.Path}] contains unrecognized parameter: [index_names]");
         if (call.Query("sort") is not (null or "start_time")) throw RestError.NotModelled(call, $"sort={call.Query("sort")}");
 

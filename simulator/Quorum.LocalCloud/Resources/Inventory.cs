@@ -183,7 +183,7 @@ public sealed class Inventory(World world) : IStatePart
         Instances.Where(instance => instance.Site == site.Number && instance.Slot.Length > 0 && instance.Runs);
 
     /// <summary>Returns one stack's running slot instances that have a DNS record in its private hosted zone.</summary>
-    public IEnumerable<InventoryInstance> NamedSlotsOf(Site site) => SlotsOf(site).ExceptBy(site.UnnamedInstances ?? [], each => each.Id);
+    public IEnumerable<InventoryInstance> SlotsWithDns(Site site) => SlotsOf(site).ExceptBy(site.UnnamedInstances ?? [], each => each.Id);
 
     /// <summary>
     /// Returns the address of a stack's load balancer. The first stack has a fixed address. Later stacks get theirs from the same pool as

@@ -30,7 +30,7 @@ internal sealed class BastionShell(World world)
         var inventory = world.Get<Inventory>();
         return
         [
-            .. inventory.NamedSlotsOf(site).Select(i => ($"{i.Slot}.{site.PrivateZone}", i.Address)),
+            .. inventory.SlotsWithDns(site).Select(i => ($"{i.Slot}.{site.PrivateZone}", i.Address)),
             ($"elasticsearch.{site.PrivateZone}", inventory.BalancerAddressOf(site)),
         ];
     }

@@ -6,7 +6,7 @@ public sealed partial class ClusterModel
     /// <summary>Returns whether a node discovers the given master-eligible node, either directly or through its peers.</summary>
     private bool CanDiscover(ElasticsearchNode node, ElasticsearchNode target)
     {
-        if (Probes(node, target)) return true;
+        if (CanProbe(node, target)) return true;
         List<ElasticsearchNode> found = [node];
         for (var i = 0; i < found.Count; i++)
             foreach (var peer in _nodes)
@@ -22,9 +22,9 @@ public sealed partial class ClusterModel
     // A node that has joined a cluster reports only its master. Any other node reports the peers that it probes or is probed by.
     private static bool ReportsPeer(ElasticsearchNode node, ElasticsearchNode peer) => node.Joined
         ? node.Cluster!.Master == peer
-        : Probes(node, peer) || (node.Roles.IsMasterEligible() && !peer.Joined && Probes(peer, node));
+        : CanProbe(node, peer) || (node.Roles.IsMasterEligible() && !peer.Joined && CanProbe(peer, node));
 
-    private static bool Probes(ElasticsearchNode from, ElasticsearchNode to)
+    private static bool CanProbe(ElasticsearchNode from, ElasticsearchNode to)
     {
         // The handshake fails between clusters of different names.
         if (from.Start.ClusterName != to.Start.ClusterName) return false;

@@ -123,13 +123,13 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     /// <summary>Returns the number of bytes that each recovery and each snapshot has copied.</summary>
     public Dictionary<string, WorkDone> WorkDone(ClusterState state)
     {
-        var recoveries = Recovering(state).Select(copy => (Name: $"{copy.Group}", Done: Of(copy.Group, search.Recovered(copy))));
+        var recoveries = RecoveringCopies(state).Select(copy => (Name: $"{copy.Group}", Done: Of(copy.Group, search.Recovered(copy))));
         var snapshots = state.ShardSnapshots.Select(each => (each.Snapshot.Name, Done: Of(each.Shard, each.Done(search.Now))));
         return recoveries.Concat(snapshots).AggregateBy(work => work.Name, default(WorkDone), (sum, work) => sum.Plus(work.Done))
             .ToDictionary();
     }
 
-    public Dictionary<string, WorkDone> RecoveriesOf(ClusterState state) => Recovering(state).ToDictionary(
+    public Dictionary<string, WorkDone> RecoveriesOf(ClusterState state) => RecoveringCopies(state).ToDictionary(
         copy => Recoveries.NameOf(copy.Group.Index.Name, copy.Group.Number, (copy.Target ?? copy.Node)!.Name),
         copy => Of(copy.Group, search.Recovered(copy)));
 
@@ -147,7 +147,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
 
     private static WorkDone Of(ShardGroup shard, double copiedFraction) => new((long)(shard.Bytes * copiedFraction), shard.Bytes);
 
-    private IEnumerable<ShardCopy> Recovering(ClusterState state) =>
+    private IEnumerable<ShardCopy> RecoveringCopies(ClusterState state) =>
         from index in state.Indices
         from shard in index.Shards
         from copy in shard.Copies

@@ -28,15 +28,15 @@ internal sealed class BuildSession
         Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
     private readonly ConsoleDisplay _display;
     private readonly CommandRunner _runner;
-    private readonly bool _hasView;
+    private readonly bool _hasViewCommand;
     private Command? _running;
 
     /// <param name="showsAllProgress">Whether to show every item of every stage, as with <c>--verbosity verbose</c>.</param>
     public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool showsAllProgress, bool hasOwnTargets)
     {
         Commands = new(input);
-        _hasView = plan.Any(command => command.IsView);
-        _display = new(_console, DataOutput.Screen) { ShowsEverything = showsAllProgress };
+        _hasViewCommand = plan.Any(command => command.IsView);
+        _display = new(_console, DataOutput.Screen) { ShowsAllProgress = showsAllProgress };
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
             DryRun = input.IsOn(nameof(IClusterParameters.DryRun)),
@@ -78,7 +78,7 @@ internal sealed class BuildSession
 
     /// <summary>Runs a long operation of a read-only command and shows its progress.</summary>
     public Task<T> ProgressAsync<T>(Func<IProgress<StageProgress>, Task<T>> work) =>
-        LiveProgress.RunAsync(_console, SystemClock.Instance, work, _display.ShowsEverything);
+        LiveProgress.RunAsync(_console, SystemClock.Instance, work, _display.ShowsAllProgress);
 
     /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
     public void PrintLast(string line) => _last.Add(line);
@@ -87,7 +87,7 @@ internal sealed class BuildSession
     /// Returns whether to write a report for a stage. Returns false if the stage only started the embedded AWS for a read-only command.
     /// </summary>
     private bool IsWorthAReport(StageOutcome outcome) =>
-        !_hasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
+        !_hasViewCommand || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
 
     /// <summary>Prints the summary, writes the reports, and lists the targets that did not run.</summary>
     public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)

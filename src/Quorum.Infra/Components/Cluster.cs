@@ -22,7 +22,7 @@ public sealed class Cluster : ComponentResource
     {
         Config = config;
 
-        Network = new Network(config, this) { Given = existingNetwork };
+        Network = new Network(config, this) { Existing = existingNetwork };
         Firewall = new Firewall(config, Network, this);
         Resource[] endpoints = config.InterfaceEndpoints ? [new Endpoints(config, Network, Firewall, this)] : [];
         var encryption = new Encryption(config, this);

@@ -12,7 +12,7 @@ public sealed class Endpoints : Part
         ["ecr.api", "ecr.dkr", "ecs", "ecs-agent", "ecs-telemetry", "logs", "ssm", "ssmmessages", "ec2messages"];
 
     /// <summary>The regions that have an ec2messages endpoint. In regions opened since 2024, the SSM agent uses only ssmmessages.</summary>
-    private static readonly string[] WithEc2Messages =
+    private static readonly string[] Ec2MessagesRegions =
     [
         "af-south-1", "ap-east-1", "ap-northeast-1", "ap-northeast-2", "ap-northeast-3", "ap-south-1", "ap-south-2",
         "ap-southeast-1", "ap-southeast-2", "ap-southeast-3", "ap-southeast-4", "ca-central-1", "ca-west-1",
@@ -23,7 +23,7 @@ public sealed class Endpoints : Part
     public Endpoints(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("Endpoints", "endpoints", config, parent)
     {
-        var missing = Services.Except(network.Given?.ServicesWithEndpoint ?? []);
+        var missing = Services.Except(network.Existing?.ServicesWithEndpoint ?? []);
         foreach (var service in missing.Where(ExistsInRegion))
         {
             var name = $"endpoint-{service.Replace('.', '-')}";
@@ -44,5 +44,5 @@ public sealed class Endpoints : Part
 
     internal static string NameOf(InfraConfig config, string service) => $"com.amazonaws.{config.Region}.{service}";
 
-    private bool ExistsInRegion(string service) => service != "ec2messages" || WithEc2Messages.Contains(Config.Region);
+    private bool ExistsInRegion(string service) => service != "ec2messages" || Ec2MessagesRegions.Contains(Config.Region);
 }

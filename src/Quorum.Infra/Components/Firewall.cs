@@ -116,7 +116,7 @@ public sealed class Firewall : Part
             AllowBetween("bastion-endpoints", Bastion, endpoints, HttpsPort, "AWS services from the bastion");
 
         // The endpoints' private DNS names apply to the entire VPC, so every workload in the VPC needs access.
-        var blocks = network.Given?.CidrBlocks ?? [Config.VpcCidr];
+        var blocks = network.Existing?.CidrBlocks ?? [Config.VpcCidr];
         foreach (var block in blocks)
         {
             var name = $"endpoints-{CidrSlug(block)}";

@@ -120,7 +120,7 @@ public sealed class GitHubTrust : Part
 
         // Give the workflows' roles a permissions boundary only if the team supplied one. The boundary that the stack creates allows only
         // what the nodes need, and would block the workflows.
-        if (Config.GivenBoundary is { } boundary) args.PermissionsBoundary = boundary;
+        if (Config.TeamBoundaryArn is { } boundary) args.PermissionsBoundary = boundary;
 
         return new($"role-{name}", args, Child);
     }

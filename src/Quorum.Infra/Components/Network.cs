@@ -41,7 +41,7 @@ public sealed class Network : Part
     internal IReadOnlyList<Place> AllPrivateSubnets => privateSubnets;
 
     /// <summary>Details of the existing network that the cluster uses, or null if the cluster creates its own.</summary>
-    internal ExistingNetwork? Given { get; init; }
+    internal ExistingNetwork? Existing { get; init; }
 
     private Vpc AddVpc() => new("vpc", new()
     {

@@ -98,7 +98,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     /// Tags the instance, root volume and network interface at launch, because an account policy may require the tags in the launch
     /// request.
     /// </summary>
-    private protected void TagAtLaunch(LaunchTemplateArgs machine, string name, Dictionary<string, string> instanceTags)
+    private protected void TagAtLaunch(LaunchTemplateArgs template, string name, Dictionary<string, string> instanceTags)
     {
         Add("instance", instanceTags);
 
@@ -107,7 +107,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
         if (Config.Tags.Count > 0) Add("network-interface", Tags(name));
 
         void Add(string type, Dictionary<string, string> tags) =>
-            machine.TagSpecifications.Add(new LaunchTemplateTagSpecificationArgs { ResourceType = type, Tags = tags });
+            template.TagSpecifications.Add(new LaunchTemplateTagSpecificationArgs { ResourceType = type, Tags = tags });
     }
 
     /// <summary>Describes an Auto Scaling group that always has exactly one instance.</summary>

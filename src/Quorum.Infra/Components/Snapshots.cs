@@ -99,11 +99,11 @@ public sealed class Snapshots : Part
         _ = new BucketPolicy("snapshot-bucket-policy", new()
         {
             Bucket = Bucket.Id,
-            Policy = Bucket.Arn.Apply(OnlyTls),
+            Policy = Bucket.Arn.Apply(TlsOnlyPolicy),
         }, After(publicAccessBlock));
     }
 
-    private static string OnlyTls(string arn)
+    private static string TlsOnlyPolicy(string arn)
     {
         var plainHttp = Policy.Allow("DenyPlainHttp", "s3:*", [arn, $"{arn}/*"],
             ("Bool", "aws:SecureTransport", ["false"]));

@@ -58,7 +58,7 @@ public sealed partial record InfraConfig
     public string RoleName(string role) => $"{ClusterName}-{Region}-{role}";
 
     /// <summary>The ARN of a permissions boundary that the team supplies, or null if there is none.</summary>
-    internal string? GivenBoundary => PermissionsBoundary is "own" or "off" ? null : PermissionsBoundary;
+    internal string? TeamBoundaryArn => PermissionsBoundary is "own" or "off" ? null : PermissionsBoundary;
 
     /// <summary>The ARN of an existing KMS key that the team supplies, or null if there is none.</summary>
     internal string? GivenKey => KmsKey is "own" or "aws" ? null : KmsKey;

@@ -114,7 +114,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
             .GroupBy(shard => shard.Index)
             .Where(index => !IlmWork.IsPartOfAShrink(view.Cluster, index.Key))
             .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)))
-            .Where(index => MaxCopies(pool, Copies(index)) >= Copies(index));
+            .Where(index => MaxCopies(pool, CopiesPerShard(index)) >= CopiesPerShard(index));
 
         // Indices that are blocked by the same setting, such as indices from one template, are reported in one message.
         return from index in indicesToMove
@@ -151,7 +151,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     private (string Name, string Why)? FindObstacle(IGrouping<string, ShardView> index, Pool allowedPool)
     {
         var shard = index.First();
-        var copies = Copies(index);
+        var copies = CopiesPerShard(index);
         var maxCopies = MaxCopies(allowedPool, copies);
         if (maxCopies < copies)
         {
@@ -175,7 +175,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
 
     private static int NeededCopies(ShardView shard) => shard.LeastCopies ?? shard.Copies.Length;
 
-    private static int Copies(IEnumerable<ShardView> index) => index.Max(NeededCopies);
+    private static int CopiesPerShard(IEnumerable<ShardView> index) => index.Max(NeededCopies);
 
     private Pool ApplyFilter(Pool pool, AllocationFilter? filter)
     {

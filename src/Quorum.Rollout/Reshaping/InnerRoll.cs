@@ -104,7 +104,7 @@ internal static class InnerRoll
     {
         var planned = view.Goal.Slots[slot];
         var version = view.Slots.Ecs.Slots[slot].Version;
-        return new(planned.Name, planned.Zone, view.Present[slot], Target: null, Digest: "", version);
+        return new(planned.Name, planned.Zone, view.Current[slot], Target: null, Digest: "", version);
     }
 
     /// <summary>

@@ -46,7 +46,7 @@ internal static class Preparation
 
     public static ReshapeDecision? HaltIfRefused(ReshapeView view)
     {
-        if (view.HasPassedRefusals) return null;
+        if (view.HasPassedPreflight) return null;
 
         var refusals = Refusals.Of(view);
         return refusals.IsEmpty ? null : new(ReshapeKind.Halt) { Why = refusals };
@@ -57,13 +57,13 @@ internal static class Preparation
 
     private static SlotSet NeededSlots(ReshapeView view)
     {
-        if (!view.Slots.ClusterRead) return view.Present.SlotsWithAnyRole(SlotRoles.Master);
+        if (!view.Slots.ClusterRead) return view.Current.SlotsWithAnyRole(SlotRoles.Master);
 
         // Stopped slots that await removal may be needed for the unassigned shards. Start them if the cluster is red. Also start them if it
         // is yellow and other slots must change roles, because a role change waits for green.
         var health = view.Cluster.Health;
         var lacksCopies = health == HealthStatus.Red || (health == HealthStatus.Yellow && !view.ChangingRoles.IsEmpty);
-        return lacksCopies ? view.Shape.Leaving & view.Present.SlotsWithAnyRole(SlotRoles.AnyData) : SlotSet.Empty;
+        return lacksCopies ? view.Shape.Leaving & view.Current.SlotsWithAnyRole(SlotRoles.AnyData) : SlotSet.Empty;
     }
 
     private static bool StaysDown(ReshapeView view, int slot) =>

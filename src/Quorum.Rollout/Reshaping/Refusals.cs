@@ -13,7 +13,7 @@ internal static class Refusals
     [
         view => [ReshapeRules.RollRule("same-cluster")(view, SlotSet.Empty)],
         view => [view.LosingVote.IsEmpty ? null : ReshapeReason.ForeignVotingExclusion(view)],
-        VersionChangesToo,
+        SimultaneousUpgrade,
         TooFewMasters,
         TierLosesItsLastNode,
         DataDoesNotFit,
@@ -30,7 +30,7 @@ internal static class Refusals
     /// Refuses a deployment that upgrades Elasticsearch and also removes slots or changes their roles. Those changes move shards between
     /// nodes, and Elasticsearch cannot move a shard from an upgraded node to an older one.
     /// </summary>
-    private static IEnumerable<Finding> VersionChangesToo(ReshapeView view)
+    private static IEnumerable<Finding> SimultaneousUpgrade(ReshapeView view)
     {
         // One deployment normally cannot both upgrade Elasticsearch and remove slots. Slots that are already down are exempt, because a
         // permanently lost slot would otherwise block the upgrade.
@@ -71,10 +71,10 @@ internal static class Refusals
     /// </summary>
     private static IEnumerable<Finding> TierLosesItsLastNode(ReshapeView view)
     {
-        var shards = view.Cluster.Shards.ToLookup(view.Present.TierOf);
+        var shards = view.Cluster.Shards.ToLookup(view.Current.TierOf);
         foreach (var tier in shards.Select(group => group.Key).Union([SlotRoles.Content, SlotRoles.Hot]))
         {
-            var losesAllNodes = !view.Present.SlotsWithAnyRole(tier).IsEmpty && view.Declared.SlotsWithAnyRole(tier).IsEmpty;
+            var losesAllNodes = !view.Current.SlotsWithAnyRole(tier).IsEmpty && view.Declared.SlotsWithAnyRole(tier).IsEmpty;
             if (losesAllNodes) yield return TierLossFinding(tier, shards[tier]);
         }
     }
@@ -102,9 +102,9 @@ internal static class Refusals
     /// <summary>Checks that the data fits in the final cluster, and also while each slot is drained to change its roles.</summary>
     private static IEnumerable<Finding> DataDoesNotFit(ReshapeView view)
     {
-        var shortages = new CapacityCheck(view, view.Present, view.Declared, SlotSet.Empty).FindShortages();
+        var shortages = new CapacityCheck(view, view.Current, view.Declared, SlotSet.Empty).FindShortages();
 
-        var layout = view.Present;
+        var layout = view.Current;
         foreach (var slot in view.InOrder(view.ChangingRoles))
         {
             if (shortages.Count == 0 && view.MustBeEmptied(slot))

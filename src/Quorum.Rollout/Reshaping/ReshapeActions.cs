@@ -46,7 +46,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         {
             HasRolled = _executedKinds.Contains(ReshapeKind.Roll),
             HasRevived = _executedKinds.Contains(ReshapeKind.Revive),
-            HasPassedRefusals = _hasPassedPreflight,
+            HasPassedPreflight = _hasPassedPreflight,
             WithLeftoverFiles = _leftoverFiles.Track(cluster),
         };
     }

@@ -97,7 +97,7 @@ internal static class ReshapeRules
 
     private static Obstacle? NoLeftoverShardFiles(ReshapeView view, SlotSet slots)
     {
-        var slot = (slots & view.Present.SlotsWithAnyRole(SlotRoles.AnyData)).Where(view.WithLeftoverFiles.ContainsKey).First;
+        var slot = (slots & view.Current.SlotsWithAnyRole(SlotRoles.AnyData)).Where(view.WithLeftoverFiles.ContainsKey).First;
         if (slot < 0) return null;
 
         var filesText = $"its files may still be on {view.Slots.NameOf(slot)}. That slot can give up its data role only when they are gone";

@@ -23,8 +23,8 @@ internal sealed class ReshapeView
         Slots = new RollView(new Observation(now, ecs, cluster, NoRecord, bootstrapMarker, memory), Goal, policy);
         Marks = new RemovalMarks(cluster, Goal);
         Declared = RoleLayout.Of(Goal, slot => shape.Leaving.Contains(slot) ? SlotRoles.None : Goal.Slots[slot].Roles);
-        Present = RoleLayout.Of(Goal, CurrentRolesOf);
-        ChangingRoles = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
+        Current = RoleLayout.Of(Goal, CurrentRolesOf);
+        ChangingRoles = shape.Staying.Where(slot => Current[slot] != Declared[slot]);
         Shrinking = SlotSet.Of(IlmWork.Shrinks(cluster).Select(shrink => shrink.Slot));
     }
 
@@ -36,7 +36,7 @@ internal sealed class ReshapeView
     public bool HasRevived { get; init; }
 
     /// <summary>True once the change of slots or roles has passed all of this run's preflight checks.</summary>
-    public bool HasPassedRefusals { get; init; }
+    public bool HasPassedPreflight { get; init; }
 
     /// <summary>
     /// The slots that cannot give up their data role yet, because they may still have shard files. Elasticsearch would refuse to start on
@@ -55,7 +55,7 @@ internal sealed class ReshapeView
     /// The current node roles of every slot, including slots being removed. A slot that does not exist yet is listed with its configured
     /// roles.
     /// </summary>
-    public RoleLayout Present { get; }
+    public RoleLayout Current { get; }
 
     public RoleLayout Declared { get; }
 
@@ -82,7 +82,7 @@ internal sealed class ReshapeView
     public SlotSet ShuttingDown => Slots.Stopping | ((Slots.Missing | Slots.Stopped) & Cluster.Joined);
 
     public SlotSet LosingVote =>
-        (Present.SlotsWithAnyRole(SlotRoles.Master) - Declared.SlotsWithAnyRole(SlotRoles.Master)) & (ChangingRoles | ToStop);
+        (Current.SlotsWithAnyRole(SlotRoles.Master) - Declared.SlotsWithAnyRole(SlotRoles.Master)) & (ChangingRoles | ToStop);
 
     /// <summary>True when slots leave or change their roles, which an ordinary roll cannot handle.</summary>
     public bool NeedsReshaping => !(ChangingRoles | Shape.Leaving).IsEmpty;
@@ -105,12 +105,12 @@ internal sealed class ReshapeView
     /// <summary>Returns true when the slot loses all its data roles, or the role of a tier that holds shards.</summary>
     public bool MustBeEmptied(int slot)
     {
-        var previousRoles = Present[slot] & SlotRoles.AnyData;
+        var previousRoles = Current[slot] & SlotRoles.AnyData;
         var keptRoles = Declared[slot] & SlotRoles.AnyData;
         if ((previousRoles & ~keptRoles) == 0) return false;
         if (keptRoles is SlotRoles.None or SlotRoles.Frozen) return true;
 
-        var tiersInUse = Cluster.Shards.Select(Present.TierOf);
+        var tiersInUse = Cluster.Shards.Select(Current.TierOf);
         return tiersInUse.Any(tier => (tier & previousRoles) != 0 && (tier & keptRoles) == 0);
     }
 
@@ -142,9 +142,9 @@ internal sealed class ReshapeView
         int CopiesOf(ShardView shard) => shard.Copies.Count(copy => copy.Touches(slots));
     }
 
-    private bool LosesRoles(int slot) => (Present[slot] & ~Declared[slot]) != 0;
+    private bool LosesRoles(int slot) => (Current[slot] & ~Declared[slot]) != 0;
 
-    private bool BecomesMaster(int slot) => (Declared[slot] & ~Present[slot] & SlotRoles.Master) != 0;
+    private bool BecomesMaster(int slot) => (Declared[slot] & ~Current[slot] & SlotRoles.Master) != 0;
 
     private bool HasBegunChange(int slot) => (Marks.ExcludedFromVoting | (Marks.ExcludedByFilter & ChangingRoles)).Contains(slot);
 

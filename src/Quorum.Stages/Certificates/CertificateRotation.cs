@@ -62,7 +62,7 @@ public sealed class CertificateRotation(
         if (await FindOutdatedSlots(state, cancellation) is [_, ..] outdated)
         {
             await roll($"{what} (once more, for {Words.List(outdated)})", cancellation);
-            if (await FindOutdatedSlots(state, cancellation) is [_, ..] behind) throw HaltedError(what, behind);
+            if (await FindOutdatedSlots(state, cancellation) is [_, ..] outdatedSlots) throw HaltedError(what, outdatedSlots);
         }
 
         return (await material.StateAsync(cancellation))!;
@@ -85,8 +85,8 @@ public sealed class CertificateRotation(
         var existingNames = await store.NamesAsync(names.Tls, cancellation);
         foreach (var slot in infra.Slots) await material.IssueAsync(next, state.Certificates + 1, slot, existingNames, cancellation);
 
-        var life = await material.ReadValidityAsync(state.Certificates + 1, cancellation);
-        state = state with { Signed = SigningDates.Of(life!), FormerSigned = state.Signed, FormerCaEnds = null };
+        var validity = await material.ReadValidityAsync(state.Certificates + 1, cancellation);
+        state = state with { Signed = SigningDates.Of(validity!), FormerSigned = state.Signed, FormerCaEnds = null };
         return await SaveAsync(state with { Certificates = state.Certificates + 1, Step = RotationStep.Certificates }, cancellation);
     }
 

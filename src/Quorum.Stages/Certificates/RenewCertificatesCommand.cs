@@ -26,7 +26,7 @@ internal sealed record RenewCertificatesCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireSlotParametersAsync(run.Context, run.Cancellation);
+        await LostParameterAdvice.RequireSlotParametersAsync(run.Context, run.Cancellation);
 
         var renewal = cluster.Renewal(run.Progress);
         var before = await renewal.CorrectDatesAsync(run.Cancellation) ?? throw NoCertificatesError();

@@ -38,7 +38,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         /// <summary>
         /// Gives an Elasticsearch client a separate connection, so that its requests do not delay those of other clients.
         /// </summary>
-        Own,
+        Dedicated,
 
         /// <summary>The client connects again for each request, as a new client of the load balancer would.</summary>
         Balancer,

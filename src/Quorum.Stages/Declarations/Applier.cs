@@ -137,7 +137,7 @@ internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchCli
             return null;
         }
         catch (ElasticsearchException error)
-            when (!error.IsTemporary || NodeVerdict.IsParserCrash(error) || IsSynonymLoadFailure(step, error))
+            when (!error.IsTemporary || NodeErrors.IsParserCrash(error) || IsSynonymLoadFailure(step, error))
         {
             return DescribeRefusal(step, error);
         }

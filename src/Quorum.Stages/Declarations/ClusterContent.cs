@@ -90,10 +90,10 @@ internal sealed partial class ClusterContent
         await content.ReadSynonymsAsync(client, declared, readAllSets: readEverything, cancellation);
 
         var mayRemove = content.AppliedRecords.Keys.Except(declared.Select(definition => definition.Id)).Any();
-        var concernsIndices =
+        var needsIndexSettings =
             declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.IsAppliedUnchanged(each)));
         var addsAPolicy = declared.Any(each => each.Id.Kind == Kind.Ilm && !content.Stored.ContainsKey(each.Id));
-        if (mayRemove || concernsIndices || addsAPolicy) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
+        if (mayRemove || needsIndexSettings || addsAPolicy) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
 
         var changedKinds = declared.Where(each => !content.IsAppliedUnchanged(each)).Select(each => each.Id.Kind).ToList();
         if (changedKinds.Contains(Kind.Slm)) await content.ReadRepositoriesAsync(client, cancellation);

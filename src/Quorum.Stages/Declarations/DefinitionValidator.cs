@@ -90,9 +90,9 @@ internal sealed class DefinitionValidator
 
     private void CheckUserNames(Definition user)
     {
-        var taken = ClusterAccounts.UserNamesOf(user.Id.Name)
+        var takenNames = ClusterAccounts.UserNamesOf(user.Id.Name)
             .Where(name => _content.Stored.ContainsKey(new(Kind.UnmanagedUser, name)));
-        foreach (var name in taken)
+        foreach (var name in takenNames)
         {
             var problem = ClusterAccounts.NameTakenMessage(name, $"{user.Id}");
             Add(Refusals, user, problem, $"choose another name for {user.Id}, or delete user {name} from Elasticsearch");

@@ -63,7 +63,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         var cluster = await run.ClusterAsync();
         var image = run.Results.Pushed ?? throw RunResults.SkippedTargetError(Advice.To("PushToEcr"));
-        var users = new OwnUsers(cluster, run.Progress);
+        var users = new QuorumUsers(cluster, run.Progress);
         var certificates = cluster.Renewal(run.Progress);
         var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
         var guarded = new GuardedRun(run) { RemovalGuard = removals };
@@ -81,13 +81,13 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var next = await NextDeployment.ReadAsync(run.Context, image.Tag, [.. PlannedNode.Of(cluster.Infra.Slots)], run.Cancellation);
         var upgrade = new UpgradeSnapshot(run.Context, cluster);
         var snapshot = next.IsHeldBack ? [] : await earlyDeclarations.ApplyIfHaltedAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
-        var renewed = await earlyDeclarations.ApplyIfHaltedAsync(
+        var renewalResult = await earlyDeclarations.ApplyIfHaltedAsync(
             certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation));
-        var rolling = next.IsHeldBack
+        var rollTask = next.IsHeldBack
             ? RollDuringRollbackAsync(run, new(next, cluster))
-            : new NodeJournal(cluster).RecordAsync(next, () => RollAsync(run, cluster, image), run.Cancellation);
-        var (outcome, rolled) = await earlyDeclarations.ApplyIfHaltedAsync(rolling);
-        outcome = renewed.AddTo(outcome);
+            : new RollRecorder(cluster).RecordAsync(next, () => RollAsync(run, cluster, image), run.Cancellation);
+        var (outcome, rolled) = await earlyDeclarations.ApplyIfHaltedAsync(rollTask);
+        outcome = renewalResult.AddTo(outcome);
 
         // A new cluster's users and snapshot repositories can be set up only now that its nodes are running.
         await users.TryEnsureAsync(run.Cancellation);

@@ -43,7 +43,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         {
             AreNamesChecked = run.Work.Resumed?.Matches(ResumeCommand) == true
         };
-        if (teardown.WithoutAStack is { } noStackOutcome)
+        if (teardown.NoStackOutcome is { } noStackOutcome)
         {
             await ListRemainingResourcesAsync(run, stack.State.Graph, kept: [], "remains");
             return noStackOutcome;

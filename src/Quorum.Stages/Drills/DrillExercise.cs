@@ -80,7 +80,7 @@ internal sealed class DrillExercise(
     }
 
     // Whatever happens in between, the damage is undone.
-    private async Task<(string Effect, TimeSpan Held)> InjectFaultAsync(
+    private async Task<(string Effect, TimeSpan Duration)> InjectFaultAsync(
         IReadOnlyDictionary<string, DateTimeOffset?> startTimes, IProgress<StageProgress> stepProgress, CancellationToken cancellation)
     {
         try
@@ -116,7 +116,8 @@ internal sealed class DrillExercise(
                 if (!IsPersistentFault
                     && await NodeStartTimesAsync(cancellation) is var newTimes
                     && Array.TrueForAll(
-                        slots, slot => newTimes.GetValueOrDefault(slot) is { } at && at != startTimes.GetValueOrDefault(slot)))
+                        slots,
+                        slot => newTimes.GetValueOrDefault(slot) is { } startTime && startTime != startTimes.GetValueOrDefault(slot)))
                     return $"{_slotNames} restarted";
             }
             catch (ElasticsearchException)

@@ -12,7 +12,7 @@ internal sealed class CheckoutReview(StageContext context)
     private const int MaxPathsNamed = 10;
 
     private readonly Dictionary<string, List<Problem>> _problems = [];
-    private bool _isCompared;
+    private bool _hasComparedWithCommit;
 
     private string Root => context.Settings.Root;
 
@@ -44,9 +44,9 @@ internal sealed class CheckoutReview(StageContext context)
     /// <summary>Has this run recorded as edited if it does not deploy what its commit declares, and says why.</summary>
     public void CompareWithCommit()
     {
-        if (_isCompared) return;
+        if (_hasComparedWithCommit) return;
 
-        _isCompared = true;
+        _hasComparedWithCommit = true;
         var why = CommitComparison.WhyEdited(context.Settings);
         context.Deployed.DiffersFromCommit = why is not null;
         if (why is null) return;

@@ -28,9 +28,9 @@ internal sealed class Configuration(QuorumSettings settings)
     public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(RequireReadable(SourceFolders.Definitions));
 
     public Manifest Stack =>
-        field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.OfInfra(RequireReadable(SourceFolders.Infra).Root)]);
+        field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.ForInfra(RequireReadable(SourceFolders.Infra).Root)]);
 
-    public Manifest Nodes => field ??= NodesOn(PlannedNode.Of(settings.Infra.Slots));
+    public Manifest Nodes => field ??= ManifestForNodes(PlannedNode.Of(settings.Infra.Slots));
 
     /// <summary>The items of <see cref="Nodes"/> that follow from the stack's settings. The image's files are not read.</summary>
     public Manifest Slots => new(SlotItems(PlannedNode.Of(settings.Infra.Slots)));
@@ -40,18 +40,18 @@ internal sealed class Configuration(QuorumSettings settings)
 
     public Manifest Kibana =>
         field ??= new(settings.Kibana
-            ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(RequireReadable(SourceFolders.Kibana))]
+            ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.ForKibana(RequireReadable(SourceFolders.Kibana))]
             : []);
 
     public Manifest FullManifest => Manifest.Join(Stack, Nodes, Definitions, Kibana);
 
-    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(RequireReadable(SourceFolders.Nodes))];
+    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.ForNodes(RequireReadable(SourceFolders.Nodes))];
 
     /// <summary>
     /// Lists the settings and file hashes of the given nodes. The caller supplies the nodes because, if <c>ProvisionInfra</c> is skipped,
     /// the nodes that exist in AWS may differ from the nodes in the profile.
     /// </summary>
-    public Manifest NodesOn(IEnumerable<PlannedNode> nodes) => new([.. Image, .. SlotItems(nodes)]);
+    public Manifest ManifestForNodes(IEnumerable<PlannedNode> nodes) => new([.. Image, .. SlotItems(nodes)]);
 
     private IEnumerable<(Item, string)> SlotItems(IEnumerable<PlannedNode> nodes)
     {
@@ -86,7 +86,9 @@ internal sealed class Configuration(QuorumSettings settings)
             // Boot commands and the URLs of the state backend and secrets provider may contain a password, so only a hash is stored.
             var value = key.Get(infra);
             var isHidden = key.Property.Name is nameof(infra.BootCommands) or nameof(infra.StateBackend) or nameof(infra.SecretsProvider);
-            yield return (new(ItemKind.Setting, Setting.OfKey(key.Name)?.Parameter ?? key.Name), isHidden ? Manifest.Hash(value) : value);
+            yield return (
+                new(ItemKind.Setting, Setting.FindByKey(key.Name)?.Parameter ?? key.Name),
+                isHidden ? Manifest.Hash(value) : value);
         }
     }
 

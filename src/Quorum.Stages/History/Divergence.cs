@@ -57,7 +57,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         if (checkout.HeadContains(newest.Id))
             return deployed.EditedIn is null
                 ? null
-                : OfEdits(deployed, checkout, isMainWorkflow, deployed.IsReproducibleIn(root), nextCommand);
+                : ForDeployedEdits(deployed, checkout, isMainWorkflow, deployed.IsReproducibleIn(root), nextCommand);
 
         var isFromMain = deployed is { Base: null, EditedIn: null };
         var isOlder = newest.IsNewerThan(checkout) && (isFromMain || checkout.IsHeadAncestorOf(newest.Id));
@@ -122,17 +122,18 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     private static Divergence PossiblyOlder(string why, Remedy fix) =>
         new(why, fix) { NeededConfirmInOlderReleases = true, MayBeOlder = true };
 
-    private static Divergence OfEdits(DeployedCommit deployed, Checkout checkout, bool isMainWorkflow, bool areOwn, Advice nextCommand)
+    private static Divergence ForDeployedEdits(
+        DeployedCommit deployed, Checkout checkout, bool isMainWorkflow, bool areOwnEdits, Advice nextCommand)
     {
-        areOwn &= !isMainWorkflow;
+        areOwnEdits &= !isMainWorkflow;
         var fix = isMainWorkflow
             ? "to keep the deployed changes, ask whoever deployed them to commit and push them (options go in the profile)"
             : $"have the deployed changes committed and pushed (options go in the profile), get them ({GitPull}), then {nextCommand}";
-        var checkoutLabel = areOwn ? "this checkout" : "another checkout";
+        var checkoutLabel = areOwnEdits ? "this checkout" : "another checkout";
         var why = $"it could undo changes that are deployed but not in git. "
             + $"The last deployment ran from {checkoutLabel} at commit {deployed.Commit}, with uncommitted edits or command-line options "
             + "(ignored files and environment variables count too)";
-        return new Divergence(why, fix) { NeededConfirmInOlderReleases = !isMainWorkflow, IsFromOwnEdits = areOwn }
+        return new Divergence(why, fix) { NeededConfirmInOlderReleases = !isMainWorkflow, IsFromOwnEdits = areOwnEdits }
             .WithCommitsToSearch(checkout, deployed.Newest.Id);
     }
 

@@ -15,7 +15,7 @@ internal static class FileItems
 {
     private const string Infra = "infra";
 
-    public static IEnumerable<(Item, string)> OfNodes(QuorumSettings settings)
+    public static IEnumerable<(Item, string)> ForNodes(QuorumSettings settings)
     {
         // Problems in the files are ignored here, because BuildImage reports them.
         var ignored = new Findings();
@@ -39,12 +39,12 @@ internal static class FileItems
         bool IsCopied(string path) => dockerfile.Copies(path) || PluginZips.IsZip(path);
     }
 
-    public static IEnumerable<(Item, string)> OfKibana(QuorumSettings settings) =>
+    public static IEnumerable<(Item, string)> ForKibana(QuorumSettings settings) =>
         from entry in BuildContext.ReadWhatIsThere(settings.OfKibana.ImageFolder).Entries
         where entry.Kind == ContextKind.File && IsSource(Path.GetFileName(entry.Path))
         select FileItem("images/kibana", entry.Path, entry.Content);
 
-    public static IEnumerable<(Item, string)> OfInfra(string root)
+    public static IEnumerable<(Item, string)> ForInfra(string root)
     {
         var folder = new DirectoryInfo(Path.Combine(root, Infra));
         return

@@ -23,20 +23,20 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     /// <summary>Whether logins were last added or removed by a deployment of commits or edits that this checkout may not have.</summary>
     public bool LacksEarlierLogins => DivergenceFrom(Deployed.Logins?.Commit) is not null;
 
-    public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
+    public async Task<List<ForeignChanges>> FindInStackAsync(CancellationToken cancellation)
     {
         if (DivergenceFrom(Deployed.Stack?.Commit) is not { IsFromOwnEdits: false } divergence) return [];
 
         var stack = (await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation)).Graph;
         var removals = ThreeWayComparison.UndoneChanges(
-            Removals.OfStack(stack, context.Settings.Infra),
-            _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => Removals.OfStack(stack, earlier.Settings.Infra)),
+            Removals.FindInStack(stack, context.Settings.Infra),
+            _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => Removals.FindInStack(stack, earlier.Settings.Infra)),
             (removal, then) => !then.Exists(each => each.Key == removal.Key));
         var undone = UndoneChanges(Deployed.Stack, earlier => earlier.Stack).SelectMany(part => part.Removals);
         return [new(divergence, [.. removals, .. undone]) { AffectsStack = true }];
     }
 
-    public List<ForeignChanges> OfImages() =>
+    public List<ForeignChanges> FindInImages() =>
     [
         .. UndoneChanges(Deployed.Nodes, earlier => earlier.Nodes),
         .. UndoneChanges(Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts[^1] : null, earlier => earlier.Nodes),
@@ -44,14 +44,14 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     ];
 
     /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
-    public async Task<List<ForeignChanges>> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
+    public async Task<List<ForeignChanges>> FindInDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
         var divergences = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => DivergenceFrom(part?.Commit))
             .OfType<Divergence>()
             .ToList();
         if (divergences is []) return [];
 
-        var removals = await new Removals(context).OfDefinitionsAsync(cluster, cancellation);
+        var removals = await new Removals(context).FindInDefinitionsAsync(cluster, cancellation);
         return [.. divergences.Select(ChangesFor), .. UndoneChanges(Deployed.Definitions, earlier => earlier.Definitions)];
 
         ForeignChanges ChangesFor(Divergence divergence)

@@ -54,7 +54,8 @@ internal sealed record NextDeployment(
         StageContext context, string tag, IReadOnlyList<PlannedNode> slots, CancellationToken cancellation)
     {
         var record = await context.Deployed.ReadRecordAsync(cancellation);
-        var next = new NextDeployment(record, context.Desired, context.Desired.NodesOn(slots), ConfigurationHash.OfNodes(tag, slots), null);
+        var next = new NextDeployment(
+            record, context.Desired, context.Desired.ManifestForNodes(slots), ConfigurationHash.OfNodes(tag, slots), null);
         if (record.Deployed.Rejected is null) return next;
 
         var (deployed, history) = record;

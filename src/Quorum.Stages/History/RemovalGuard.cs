@@ -60,10 +60,10 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     {
         ReviewCheckout(onlyTheStack ? SourceFolders.StackFolders : SourceFolders.All(context.Settings));
         using var reader = await ReaderAsync(cancellation);
-        var stack = await reader.OfStackAsync(cancellation);
+        var stack = await reader.FindInStackAsync(cancellation);
         if (onlyTheStack) return stack;
 
-        return [.. stack, .. reader.OfImages(), .. await reader.OfDefinitionsAsync(cluster: null, cancellation)];
+        return [.. stack, .. reader.FindInImages(), .. await reader.FindInDefinitionsAsync(cluster: null, cancellation)];
     }
 
     /// <summary>
@@ -95,7 +95,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var reader = await ReaderAsync(cancellation);
-        var foreign = await reader.OfDefinitionsAsync(cluster, cancellation);
+        var foreign = await reader.FindInDefinitionsAsync(cluster, cancellation);
         if (foreign.Exists(part => part.IsClusterUnreadable))
             throw new StageException(
                 "No login was removed or added, because Elasticsearch could not be queried for its users. "
@@ -120,7 +120,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     {
         ReviewCheckout(SourceFolders.Definitions);
         using var reader = await ReaderAsync(cancellation);
-        if (Policy.RefusalBeforeApply(await reader.OfDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal)
+        if (Policy.RefusalBeforeApply(await reader.FindInDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal)
             throw refusal;
     }
 

@@ -18,7 +18,7 @@ namespace Quorum.History;
 /// </summary>
 internal sealed class Removals(StageContext context)
 {
-    public static List<Removal> OfStack(ResourceGraph stack, InfraConfig wanted)
+    public static List<Removal> FindInStack(ResourceGraph stack, InfraConfig wanted)
     {
         var present = StackSlots.ClusterOf(stack);
         if (present is null) return [];
@@ -35,14 +35,14 @@ internal sealed class Removals(StageContext context)
             .. RetentionCut(
                 "the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
             .. RetentionCut("deleted snapshot files", NoncurrentVersionDays(stack), wanted.SnapshotVersionDays),
-            .. OfSnapshots(present.SnapshotPlan, wanted.Snapshots),
-            .. OfNetworks(stack, wanted),
+            .. SnapshotRemovals(present.SnapshotPlan, wanted.Snapshots),
+            .. NetworkAccessChanges(stack, wanted),
         ];
     }
 
     /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
     /// <returns>Null if the cluster cannot be queried now.</returns>
-    public async Task<List<Removal>?> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
+    public async Task<List<Removal>?> FindInDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
         try
         {
@@ -102,7 +102,7 @@ internal sealed class Removals(StageContext context)
         return removal is null ? cuts : cuts.Prepend(removal);
     }
 
-    private static IEnumerable<Removal> OfSnapshots(SnapshotPlan present, SnapshotPlan wanted)
+    private static IEnumerable<Removal> SnapshotRemovals(SnapshotPlan present, SnapshotPlan wanted)
     {
         var removals = RetentionCut("snapshots", present.Days, wanted.Days).ToList();
         if (wanted.Primary.Period > present.Primary.Period)
@@ -119,7 +119,7 @@ internal sealed class Removals(StageContext context)
     /// Lists the CIDR blocks that would gain or lose access. The ingress rules of interface endpoints are skipped, because they depend only
     /// on the VPC. The rules of a load balancer that is being removed are skipped, because its removal is already listed.
     /// </summary>
-    private static IEnumerable<Removal> OfNetworks(ResourceGraph stack, InfraConfig wanted)
+    private static IEnumerable<Removal> NetworkAccessChanges(ResourceGraph stack, InfraConfig wanted)
     {
         (string RulePrefix, bool IsKept, IReadOnlyList<string> Blocks)[] kinds =
         [
@@ -127,13 +127,13 @@ internal sealed class Removals(StageContext context)
             ("kibana-", wanted.KibanaCertificate != "" && wanted.Kibana, wanted.KibanaCidrs),
             ("bastion-ssh", wanted.Bastion, wanted.BastionSshCidr == "" ? [] : [wanted.BastionSshCidr]),
         ];
-        var staying = Array.FindAll(kinds, kind => kind.IsKept);
+        var keptKinds = Array.FindAll(kinds, kind => kind.IsKept);
         var present = stack.OfType(AwsTypes.IngressRule)
-            .Where(rule => staying.Any(kind => rule.Name.StartsWith(kind.RulePrefix, StringComparison.Ordinal)))
+            .Where(rule => keptKinds.Any(kind => rule.Name.StartsWith(kind.RulePrefix, StringComparison.Ordinal)))
             .Select(rule => rule.Text("cidrIpv4"))
             .OfType<string>()
             .ToList();
-        var declared = staying.SelectMany(kind => kind.Blocks).ToList();
+        var declared = keptKinds.SelectMany(kind => kind.Blocks).ToList();
         return
         [
             .. present.Except(declared).Select(block => new Removal("block access from", block) { AffectsAccess = true }),

@@ -17,7 +17,7 @@ internal static class RestartCause
 
     /// <param name="release">The Quorum release that built the earlier image.</param>
     /// <returns>One line for a list of changes, or none.</returns>
-    public static string[] OfNewImage(Manifest before, Manifest after, string? release) =>
+    public static string[] ExplainNewImage(Manifest before, Manifest after, string? release) =>
         before.ChangesTo(after).Exists(change => AffectsImage(change.Item)) ? [] : [DescribeReleaseChange(release)];
 
     private static bool AffectsImage(Item item) => item.Kind switch

@@ -92,8 +92,8 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
 
         var rejectedSecrets = deployed.RejectedSecrets?.ToList() ?? [];
         var secrets = Manifest.Empty.ChangesTo(Manifest.OfSecrets(rejectedSecrets.Intersect(facts.StoredSecrets)));
-        var others = NewChanges(facts, rejection).ExceptBy(reapplied.Select(change => change.Item), change => change.Item);
-        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, Lines(reapplied.Concat(secrets)), Lines(others));
+        var otherChanges = NewChanges(facts, rejection).ExceptBy(reapplied.Select(change => change.Item), change => change.Item);
+        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, Lines(reapplied.Concat(secrets)), Lines(otherChanges));
         if (changes is not []) return verdict with { BlocksNodeUpdates = HasNoCorrection(facts, changes, reapplied) };
 
         // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a

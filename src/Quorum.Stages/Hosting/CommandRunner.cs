@@ -256,14 +256,14 @@ internal sealed class CommandRunner : IAsyncDisposable
         // emulator was started with, because the profile's region may have been edited since.
         using var lockContext =
             new StageContext(Context.Settings with { Region = running.Region ?? Context.Settings.Region }, Context.PlainClock);
-        var hold = await lockContext.Lock.HoldAsync(interrupt);
-        await hold.DisposeAsync();
+        var heldLock = await lockContext.Lock.HoldAsync(interrupt);
+        await heldLock.DisposeAsync();
     }
 
     private async Task ReleaseLockAsync()
     {
         _workRecorder.StopTracking();
-        var hold = Interlocked.Exchange(ref _heldLock, null);
-        if (hold is not null) await hold.DisposeAsync();
+        var heldLock = Interlocked.Exchange(ref _heldLock, null);
+        if (heldLock is not null) await heldLock.DisposeAsync();
     }
 }

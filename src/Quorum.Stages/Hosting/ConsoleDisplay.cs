@@ -16,7 +16,7 @@ namespace Quorum.Hosting;
 internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataConsole) : IDisplay
 {
     /// <summary>Whether every progress item of every command is shown, as with <c>--verbosity verbose</c>.</summary>
-    public bool ShowsEverything { get; init; }
+    public bool ShowsAllProgress { get; init; }
 
     public UserPrompt Prompt { get; init; } = UserPrompt.OfThisProcess;
 
@@ -36,10 +36,10 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
         var watch = Stopwatch.StartNew();
         try
         {
-            var live = new LiveProgress(console, context.Clock, ShowsEverything) { DrawsInPlace = !command.IsView };
+            var live = new LiveProgress(console, context.Clock, ShowsAllProgress) { DrawsInPlace = !command.IsView };
             var name = command.RunsUntilInterrupted ? null : command.Name;
             var outcome = await live.ShowAsync(
-                name, progress => work(new ConsoleOutput(progress, console, dataConsole, Prompt) { IsVerbose = ShowsEverything }));
+                name, progress => work(new ConsoleOutput(progress, console, dataConsole, Prompt) { IsVerbose = ShowsAllProgress }));
 
             if (!command.IsView) Show(WithStageDetails(outcome), context);
             return outcome;
@@ -95,7 +95,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
     private StageException ExplainUnexpected(Exception error)
     {
         var message = $"{error.GetType().Name}: {error.Message}";
-        if (!ShowsEverything) return new(message, $"for more details, run {Advice.Rerun.With("--verbosity", "verbose")}", error);
+        if (!ShowsAllProgress) return new(message, $"for more details, run {Advice.Rerun.With("--verbosity", "verbose")}", error);
 
         console.Print(Redaction.Shared.Apply($"{error}"));
         return new(message, $"fix the cause, then run {Advice.Rerun}; if this is a bug, report it with the stack trace above", error);

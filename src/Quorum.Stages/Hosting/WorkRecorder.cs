@@ -46,15 +46,15 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     {
         if (_currentWork is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
 
-        var tookOver = work.HandledAs(WorkHandling.Resumes).Count + work.HandledAs(WorkHandling.Supersedes).Count > 0;
+        var tookOverEarlierWork = work.HandledAs(WorkHandling.Resumes).Count + work.HandledAs(WorkHandling.Supersedes).Count > 0;
         var cluster = run.Results.Cluster;
-        if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
+        if (tookOverEarlierWork && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
 
         await work.FinishAsync();
         StopTracking();
 
-        foreach (var dropped in work.HandledAs(WorkHandling.Supersedes))
-            outcome = outcome.Warn($"abandoned the unfinished {dropped}");
+        foreach (var superseded in work.HandledAs(WorkHandling.Supersedes))
+            outcome = outcome.Warn($"abandoned the unfinished {superseded}");
         foreach (var unfinished in work.HandledAs(WorkHandling.LeavesUnfinished))
             outcome = outcome.Warn($"{unfinished} is still not finished: {unfinished.FinishAdvice}");
         return outcome;
@@ -189,7 +189,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     /// describe a different command.</returns>
     private static IReadOnlyList<WorkOption>? NullIfAnySecret(IReadOnlyList<WorkOption> options)
     {
-        var phrase = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
-        return Redaction.Shared.Apply(phrase) == phrase ? options : null;
+        var optionsText = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
+        return Redaction.Shared.Apply(optionsText) == optionsText ? options : null;
     }
 }

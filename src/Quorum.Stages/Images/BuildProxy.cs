@@ -49,8 +49,9 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string NoProxyHosts)
     public static async Task<BuildProxy?> FindAsync(
         IDockerClient engine, Func<string, string?> readVariable, CancellationToken cancellation)
     {
-        var given = FromDockerConfig(readVariable) ?? Of(ReadAnyCase("HTTP_PROXY"), ReadAnyCase("HTTPS_PROXY"), ReadAnyCase("NO_PROXY"));
-        return given ?? await OfEngineAsync(engine, cancellation);
+        var configured = FromDockerConfig(readVariable)
+            ?? Of(ReadAnyCase("HTTP_PROXY"), ReadAnyCase("HTTPS_PROXY"), ReadAnyCase("NO_PROXY"));
+        return configured ?? await FromEngineAsync(engine, cancellation);
 
         string? ReadAnyCase(string name) => readVariable(name) ?? readVariable(name.ToLowerInvariant());
     }
@@ -73,7 +74,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string NoProxyHosts)
         }
     }
 
-    private static async Task<BuildProxy?> OfEngineAsync(IDockerClient engine, CancellationToken cancellation)
+    private static async Task<BuildProxy?> FromEngineAsync(IDockerClient engine, CancellationToken cancellation)
     {
         try
         {

@@ -28,8 +28,8 @@ internal static class CloneView
         ContextEntry WithMode(ContextEntry entry)
         {
             var isExecutable = modes.GetValueOrDefault(entry.Path) == GitMode.Executable;
-            var staysAsItIs = entry.Kind != ContextKind.File || entry.Executable == isExecutable || hasModes.Value;
-            return staysAsItIs ? entry : entry with { Executable = isExecutable };
+            var keepsMode = entry.Kind != ContextKind.File || entry.Executable == isExecutable || hasModes.Value;
+            return keepsMode ? entry : entry with { Executable = isExecutable };
         }
     }
 

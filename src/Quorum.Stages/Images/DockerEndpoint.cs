@@ -29,12 +29,12 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
     public static DockerEndpoint Read(string? host)
     {
         var folder = ConfigurationFolder(Variable);
-        if (!string.IsNullOrEmpty(host)) return OfVariables(host, folder);
+        if (!string.IsNullOrEmpty(host)) return FromVariables(host, folder);
 
         var context = Variable("DOCKER_CONTEXT") ?? ReadJson<Configuration>(Path.Combine(folder, "config.json"))?.CurrentContext;
         return context is null or "" or DefaultContext
             ? new(DockerConfig.Instance.GetEndpoint(DefaultContext), Context: null, Tls: null)
-            : OfContext(context, folder);
+            : FromContext(context, folder);
     }
 
     /// <summary>Fails at once if the engine's named pipe does not exist. .NET would wait for the pipe until the timeout.</summary>
@@ -53,7 +53,7 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
 
     public override string ToString() => Context is null ? Address.OriginalString : $"{Address.OriginalString} (context '{Context}')";
 
-    private static DockerEndpoint OfVariables(string host, string folder)
+    private static DockerEndpoint FromVariables(string host, string folder)
     {
         var address = new Uri(host.Contains('/') ? host : $"tcp://{host}");
         var verifiesTls = Variable("DOCKER_TLS_VERIFY") is not null;
@@ -61,7 +61,7 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
         return new(address, Context: null, usesTls ? new(Variable("DOCKER_CERT_PATH") ?? folder, verifiesTls) : null);
     }
 
-    private static DockerEndpoint OfContext(string context, string folder)
+    private static DockerEndpoint FromContext(string context, string folder)
     {
         var address = DockerConfig.Instance.GetEndpoint(context);
         var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(context)));

@@ -36,7 +36,7 @@ internal sealed class DockerLogins(Func<string, string?> readVariable)
     public async Task<DockerLogin?> FindAsync(string host, CancellationToken cancellation)
     {
         var server = ServerOf(host);
-        if (OfVariable(server) is { } login) return login;
+        if (FromVariable(server) is { } login) return login;
 
         try
         {
@@ -52,7 +52,7 @@ internal sealed class DockerLogins(Func<string, string?> readVariable)
         }
     }
 
-    private DockerLogin? OfVariable(string server)
+    private DockerLogin? FromVariable(string server)
     {
         var text = readVariable(AuthConfigVariable);
         if (string.IsNullOrWhiteSpace(text)) return null;

@@ -48,7 +48,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         {
             try
             {
-                using var message = request.To(node);
+                using var message = request.ToHttpRequest(node);
                 using var response = await http.SendAsync(message, cancellation);
                 var body = await response.Content.ReadAsByteArrayAsync(cancellation);
                 var reply = new ElasticsearchAnswer($"{request}", node, response.StatusCode, body);
@@ -62,10 +62,10 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
             {
                 failure = NoResponse($"{node.Host}: {error.Message}");
             }
-            catch (Exception lost) when (request.Writes && lost is HttpRequestException or OperationCanceledException)
+            catch (Exception noResponse) when (request.Writes && noResponse is HttpRequestException or OperationCanceledException)
             {
                 throw new StageException(
-                    $"{request} got no response from {node.Host}, and may have been carried out: {lost.Message}",
+                    $"{request} got no response from {node.Host}, and may have been carried out: {noResponse.Message}",
                     $"before you send the request again, check with a GET request whether it took effect; "
                         + $"to see the cluster's health, run {Advice.Status}");
             }

@@ -55,7 +55,7 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
     }
 
     /// <summary>Creates the HTTP request for the given node. The path cannot redirect the request to another host.</summary>
-    public HttpRequestMessage To(Uri node) =>
+    public HttpRequestMessage ToHttpRequest(Uri node) =>
         new(Method, $"{node.GetLeftPart(UriPartial.Authority)}/{Path.TrimStart('/')}")
         {
             // Elasticsearch also accepts application/json for the newline-delimited body of a bulk request.

@@ -238,8 +238,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var nodes = await client.NodesAsync(cancellation);
         var minVersion = ElasticsearchVersion.Parse(version);
-        var ready = nodes.Where(node => ElasticsearchVersion.Parse(node.Version) >= minVersion).Select(node => node.Name);
-        var outdatedSlots = cluster.Infra.Slots.Select(slot => slot.Name).Except(ready).ToList();
+        var upToDateNodes = nodes.Where(node => ElasticsearchVersion.Parse(node.Version) >= minVersion).Select(node => node.Name);
+        var outdatedSlots = cluster.Infra.Slots.Select(slot => slot.Name).Except(upToDateNodes).ToList();
         if (outdatedSlots.Count > 0)
             throw new StageException(
                 $"Kibana {version} was not started: every node must run Elasticsearch {version} or newer. "

@@ -145,8 +145,9 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         var request = new UpdateServiceRequest { TaskDefinition = revision, ForceNewDeployment = before.HasRolloutFailed };
         var groupsToDetach = (before.DeployedTask?.TargetGroups ?? []).Except(outputs.TargetGroups).Where(before.IsAttachedTo).ToList();
         var groupsToAttach = outputs.TargetGroups.Where(group => !before.IsAttachedTo(group)).ToList();
-        var staying = before.Balancers.Where(each => !groupsToDetach.Contains(each.TargetGroupArn));
-        if (groupsToDetach.Count + groupsToAttach.Count > 0) request.LoadBalancers = [.. staying, .. groupsToAttach.Select(AttachmentTo)];
+        var keptAttachments = before.Balancers.Where(each => !groupsToDetach.Contains(each.TargetGroupArn));
+        if (groupsToDetach.Count + groupsToAttach.Count > 0)
+            request.LoadBalancers = [.. keptAttachments, .. groupsToAttach.Select(AttachmentTo)];
         if (!before.HasSubnetsOf(outputs)) request.NetworkConfiguration = NetworkOf(outputs);
 
         await UpdateAsync(request, cancellation);

@@ -155,7 +155,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var accounts = await ListAsync(cancellation);
         foreach (var account in accounts.Where(account => !account.Declared))
         {
-            var name = account.Roles.Intersect(OwnRoles(account.Name)).FirstOrDefault();
+            var name = account.Roles.Intersect(DedicatedRoleNames(account.Name)).FirstOrDefault();
             if (name is null) continue;
 
             var path = $"/_security/role/{Uri.EscapeDataString(name)}";
@@ -271,7 +271,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         foreach (var deletedUser in UserNamesOf(account).Except(users.Select(user => user.Username)))
             await client.InvalidateApiKeysOfAsync(deletedUser, cancellation);
 
-        foreach (var role in OwnRoles(account)) await client.DeleteRoleAsync(role, cancellation);
+        foreach (var role in DedicatedRoleNames(account)) await client.DeleteRoleAsync(role, cancellation);
 
         // Delete the users last. If this run is interrupted, the next run needs them to find the account.
         foreach (var user in users) await DeleteUserAsync(user.Username, cancellation);
@@ -333,7 +333,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             $"choose another name for the login, or delete the user {foreign.Username}");
     }
 
-    private static string[] OwnRoles(string account) =>
+    private static string[] DedicatedRoleNames(string account) =>
     [
         .. Account.Application(account).Roles,
         .. Account.Reader(account, []).Roles,

@@ -135,11 +135,11 @@ internal abstract record LoginCommand : Command
         }
 
         // Hide all built-in users except "elastic". They belong to Elastic's own products and have dozens of index patterns.
-        var others = users.Where(user => ClusterAccounts.AccountOf(user) is null)
+        var unmanagedUsers = users.Where(user => ClusterAccounts.AccountOf(user) is null)
             .Where(user => user.Username == "elastic" || user.Metadata["_reserved"] is null)
             .OrderBy(user => user.Username, StringComparer.Ordinal);
         run.Output.Say("Quorum's own users, and users that were created by hand:");
-        foreach (var user in others) Show(user.Username, user.Roles, user.Enabled ? "" : " (disabled)");
+        foreach (var user in unmanagedUsers) Show(user.Username, user.Roles, user.Enabled ? "" : " (disabled)");
 
         var outcome = Outcome(changed: false, Words.Count(accounts.Count, "login"));
         return accounts.Count == 0 ? outcome.Advising(Advice.FirstApplication) : outcome;

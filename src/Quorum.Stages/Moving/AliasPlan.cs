@@ -73,10 +73,10 @@ internal sealed class AliasPlan
         }
 
         // If the alias has gained indices on this cluster, for example by a rollover, keep the write index that the alias has here.
-        var mirrorsOld = localOnly.Count == 0 || movesWriteIndex;
+        var mirrorsOldAlias = localOnly.Count == 0 || movesWriteIndex;
         var notYetMoved = names.Where(index => !_movingIndices.Contains(index) && !movedEarlier.Contains(index)).ToList();
         foreach (var index in oldIndices.Where(index =>
-            _movingIndices.Contains(index.Name) || (mirrorsOld && movedEarlier.Contains(index.Name))))
+            _movingIndices.Contains(index.Name) || (mirrorsOldAlias && movedEarlier.Contains(index.Name))))
         {
             // While some of the alias's indices are not migrated yet, set is_write_index to false on all but the real write index.
             // Otherwise, if only one index has arrived, Elasticsearch would send the alias's writes to it.
@@ -87,7 +87,7 @@ internal sealed class AliasPlan
 
         if (notYetMoved.Count == 0) return;
 
-        var refusal = writeIndex is not null && notYetMoved.Contains(writeIndex) && mirrorsOld ? " and refuses writes" : "";
+        var refusal = writeIndex is not null && notYetMoved.Contains(writeIndex) && mirrorsOldAlias ? " and refuses writes" : "";
         Limitations.Add($"the alias {alias} returns incomplete results{refusal} on this cluster "
             + $"until you also move its remaining indices: {RestoreSelection.Listed(notYetMoved)}");
     }
@@ -121,8 +121,8 @@ internal sealed class AliasPlan
         if (conflicts.Count == 0) return null;
 
         var body = new JsonObject { ["actions"] = new JsonArray([.. conflicts.Select(index => Action("remove", index, alias, []))]) };
-        var remove = Superuser.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
-        Remedy remedy = $"if no application needs the alias on this cluster, remove it: {remove}";
+        var removeCommand = Superuser.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
+        Remedy remedy = $"if no application needs the alias on this cluster, remove it: {removeCommand}";
         return new(alias, $"this alias of the old cluster already exists here, and points to {RestoreSelection.Listed(conflicts)}", remedy);
     }
 

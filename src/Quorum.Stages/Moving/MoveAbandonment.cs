@@ -83,9 +83,9 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
 
         // The copies still have the old cluster's ILM progress, which a later policy would resume.
-        var release = MoveMark.CompletionSettings;
-        release[LifecycleMark.Setting] = $"{LifecycleMark.Blank}";
-        await client.ChangeSettingsOfAsync(move.Indices, release, run.Cancellation);
+        var completionSettings = MoveMark.CompletionSettings;
+        completionSettings[LifecycleMark.Setting] = $"{LifecycleMark.Blank}";
+        await client.ChangeSettingsOfAsync(move.Indices, completionSettings, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up, and kept the copied indices, which are now ready for writes: {move}")
             .Warn("the old cluster's aliases, its lifecycle policies and any writes after the last snapshot were not copied");
     }

@@ -21,14 +21,14 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// The prefix of the progress note that MoveIn saves before it makes the copied indices writable. "release 12" means that 12 indices
     /// are waiting. If a resumed run finds fewer, some may already have received writes.
     /// </summary>
-    private const string ReleaseGoalPrefix = "release ";
+    private const string UnblockGoalPrefix = "release ";
 
     private readonly DateTimeOffset _startedAt = run.Context.Clock.Now;
     private readonly List<KeyValuePair<string, string>> _warnings = [];
 
     private RestoreWatch Watch => new(client, run.Context.Clock, run.Progress);
 
-    private MovedIndices Moved => field ??= new(client, source, request, Watch, run.Cancellation);
+    private MovedIndices MovedIndices => field ??= new(client, source, request, Watch, run.Cancellation);
 
     private DefinitionSync Sync => new(client, Watch, Warn, run.Cancellation);
 
@@ -44,18 +44,18 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     public async Task<StageOutcome> RunAsync()
     {
-        if (await HasBegunToReleaseAsync())
+        if (await HasBegunToUnblockAsync())
         {
-            await Moved.MakeWritableAsync();
+            await MovedIndices.MakeWritableAsync();
             var completionOutcome = await ReportCompletionAsync(
                 "finished the interrupted last round; the moved indices now accept writes, "
                     + "except any that inherited a write block from the old cluster");
             return completionOutcome.Warn("any writes that the old cluster received after the interrupted round were not copied");
         }
 
-        await Moved.FinishInterruptedAsync();
+        await MovedIndices.FinishInterruptedAsync();
         var (plan, findings) = await PlanAsync(isPreview: false);
-        var failed = await Moved.RestoreAsync(plan, run.Progress);
+        var failed = await MovedIndices.RestoreAsync(plan, run.Progress);
         await RequireNoObstaclesAsync(
             plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
 
@@ -75,10 +75,10 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// Returns true if an interrupted MoveIn run has already made some copied indices writable. The caller then only makes the rest
     /// writable, because another restore could overwrite new writes.
     /// </summary>
-    private async Task<bool> HasBegunToReleaseAsync()
+    private async Task<bool> HasBegunToUnblockAsync()
     {
         if (run.Work.Resumed?.Goal is not { Length: > 0 } goal) return false;
-        if (goal != $"{ReleaseGoalPrefix}{await Moved.CountUnfinishedAsync()}") return true;
+        if (goal != $"{UnblockGoalPrefix}{await MovedIndices.CountUnfinishedAsync()}") return true;
 
         await run.Work.RecordGoalAsync("");
         return false;
@@ -132,7 +132,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// <summary>Warns of problems that become visible only after the restore.</summary>
     private async Task WarnOfCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
     {
-        var archived = Moved.RemovedArchivedSettings.Where(name =>
+        var archived = MovedIndices.RemovedArchivedSettings.Where(name =>
             !findings.UnknownSettings.Any(unknown => name.EndsWith(unknown, StringComparison.Ordinal)));
         foreach (var setting in archived)
             Warn($"the setting {setting} was removed from the copied indices, because this cluster's nodes do not support it");
@@ -151,9 +151,9 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     private async Task<StageOutcome> FinishRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> resyncedIndices)
     {
-        await Moved.DeleteAsync(plan.DeletedAtSource);
+        await MovedIndices.DeleteAsync(plan.DeletedAtSource);
         run.Progress.Report(new("copies", "recording what was restored"));
-        await Moved.RecordRestoredAsync(plan.Snapshot);
+        await MovedIndices.RecordRestoredAsync(plan.Snapshot);
         await AwaitReplicasAsync(plan);
 
         var pending = plan.Pending;
@@ -188,14 +188,14 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
         // because a policy may need an alias.
-        await Moved.DeleteAsync(plan.DeletedAtSource);
+        await MovedIndices.DeleteAsync(plan.DeletedAtSource);
         var cutover = new Cutover(client, plan, Warn, run.Cancellation);
         await cutover.AddAliasesAsync();
         await cutover.RecordPoliciesAsync();
 
-        await Moved.RecordRemovedBlocksAsync(plan);
-        await run.Work.RecordGoalAsync($"{ReleaseGoalPrefix}{copies.Count}");
-        await Moved.MakeWritableAsync();
+        await MovedIndices.RecordRemovedBlocksAsync(plan);
+        await run.Work.RecordGoalAsync($"{UnblockGoalPrefix}{copies.Count}");
+        await MovedIndices.MakeWritableAsync();
 
         var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
         return await ReportCompletionAsync($"the last round took {ElapsedText}; ready for writes: {writable}");
@@ -209,7 +209,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         if (obstacles.Count == 0) return;
 
-        await Moved.RecordRestoredAsync(plan.Snapshot);
+        await MovedIndices.RecordRestoredAsync(plan.Snapshot);
         throw MoveRefusedException.For(headline, obstacles, plan);
     }
 

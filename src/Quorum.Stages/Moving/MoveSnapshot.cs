@@ -28,7 +28,7 @@ internal static class MoveSnapshot
         }
 
         var chosen = selected.Find(each => request.NamesIn(each).Count > 0) ?? selected[0];
-        RequireEachPattern(chosen, request);
+        RequirePatternsMatch(chosen, request);
 
         // Refuse the newest snapshot if it lacks indices that older snapshots have. This check is unnecessary if the user chose the
         // snapshot, or if Quorum can query the old cluster for its list of indices.
@@ -53,7 +53,7 @@ internal static class MoveSnapshot
         $"{cluster} runs OpenSearch, whose snapshots Elasticsearch cannot read.",
         $"copy the documents by a reindex from remote: {OpenSearchPage}");
 
-    private static void RequireEachPattern(SnapshotContent snapshot, MoveRequest request)
+    private static void RequirePatternsMatch(SnapshotContent snapshot, MoveRequest request)
     {
         var availableNames = (request with { Indices = ["*"], Except = [] }).NamesIn(snapshot);
         var unmatched = request.Indices.Where(pattern => !availableNames.Exists(name => MoveRequest.Matches(pattern, name))).ToList();

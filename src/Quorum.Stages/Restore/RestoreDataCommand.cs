@@ -101,7 +101,7 @@ internal sealed record RestoreDataCommand(
             plans?.RequireConfirmed(Confirm, run.Settings.Consent);
             RequireRenamedAllowed(inPlace, plans, run.Settings.Consent);
             await inPlace.MigrateLegacyRepairsAsync();
-            if (plans is null) return await OnlyRepairAsync(session, inPlace);
+            if (plans is null) return await RepairOnlyAsync(session, inPlace);
 
             var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>
             {
@@ -178,7 +178,7 @@ internal sealed record RestoreDataCommand(
         CommandRun run, ProvisionedCluster cluster, ClusterDeclarations? declarations, StageOutcome outcome)
     {
         // The restored state may lack Quorum's users, the definitions from cluster/, and Kibana's service token.
-        outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
+        outcome = await new QuorumUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
         outcome = await ApplyClusterFolderAsync(run, cluster, declarations, outcome);
         if (cluster.Kibana is { } kibana) await kibana.RedeployAsync(run.Progress, run.Cancellation);
         return await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
@@ -242,7 +242,7 @@ internal sealed record RestoreDataCommand(
         }
     }
 
-    private async Task<StageOutcome> OnlyRepairAsync(RestoreSession session, InPlaceRestore inPlace)
+    private async Task<StageOutcome> RepairOnlyAsync(RestoreSession session, InPlaceRestore inPlace)
     {
         await inPlace.RunAsync();
         foreach (var warning in await new RestoredLifecycles(session.Run, session.Client).ResumePoliciesAsync()) session.Warn(warning);

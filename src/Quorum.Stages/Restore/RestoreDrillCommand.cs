@@ -80,7 +80,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
     {
         var indexText = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
         var seconds = result.Duration.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        var resultText = $"{Words.Count(result.Digest.Count, "document")}, {result.Proof}";
+        var resultText = $"{Words.Count(result.Digest.Count, "document")}, {result.ComparisonText}";
         return $"{indexText} was restored from snapshot {result.Snapshot} in {seconds} s: {resultText}";
     }
 

@@ -19,7 +19,7 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
     public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite target)
     {
-        if (Record is not null && !await RecordAppliesAsync(request, target)) session.IgnoreRecord();
+        if (Record is not null && !await ShouldResumeAsync(request, target)) session.IgnoreRecord();
 
         // Delete the existing indices only on the first attempt. When a restore resumes, the indices with those names are already the
         // restored indices, and clients may have written to them.
@@ -41,7 +41,7 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// Quorum exits, so the recorded restore may have finished months ago. If data has been lost again since then, it must be restored from
     /// the newest snapshot instead of the recorded snapshot.
     /// </summary>
-    private async Task<bool> RecordAppliesAsync(RestoreRequest request, RestoreSite target)
+    private async Task<bool> ShouldResumeAsync(RestoreRequest request, RestoreSite target)
     {
         var catalogue = await session.CatalogueAsync();
         var recordedSnapshot =

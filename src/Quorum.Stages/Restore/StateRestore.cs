@@ -197,10 +197,10 @@ internal sealed class StateRestore(RestoreSession session)
         // A recreated cluster reuses the previous cluster's repository. A snapshot there therefore belongs to this cluster only if it was
         // taken after this cluster formed.
         var formedAt = await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation);
-        var isOfThisCluster = session.IsFromOwnRepository && formedAt <= plan.Snapshot.Started;
+        var isFromThisCluster = session.IsFromOwnRepository && formedAt <= plan.Snapshot.Started;
 
-        var keyWarnings = await session.Keys!.InvalidateRevivedAsync(record.WorkingKeys, isOfThisCluster, Cancellation);
-        var loginWarnings = await logins.ReapplyAsync(isOfThisCluster, IsOlderThanSnapshotAsync, Cancellation);
+        var keyWarnings = await session.Keys!.InvalidateRevivedAsync(record.WorkingKeys, isFromThisCluster, Cancellation);
+        var loginWarnings = await logins.ReapplyAsync(isFromThisCluster, IsOlderThanSnapshotAsync, Cancellation);
         foreach (var warning in loginWarnings.Concat(keyWarnings)) session.Warn(warning);
 
         async Task<bool> IsOlderThanSnapshotAsync(string name)

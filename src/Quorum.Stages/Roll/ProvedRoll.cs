@@ -34,7 +34,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         await RequireOneVolumeAsync(goal, cancellation);
         var history = new RollHistory(context.Clock, _proof.Steps.Watch(progress));
         var world = CreateWorld(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
-        return await ProveAsync(stage, goal, history, RollAsync, progress, cancellation);
+        return await RunWithProofAsync(stage, goal, history, RollAsync, progress, cancellation);
 
         async Task RollAsync()
         {
@@ -67,7 +67,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             BeforeFirstStep = cancelled => _proof.StartAsync(progress, cancelled),
             Decided = (decision, text) => history.RecordStep(decision.Kind, shape.Goal.NamesOf(decision.Slots), text),
         };
-        return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
+        return await RunWithProofAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
 
         // Create separate AWS and Elasticsearch adapters for a roll that covers only some slots. The adapters identify slots by list
         // position, and the positions differ in the shorter list.
@@ -119,7 +119,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         };
     }
 
-    private async Task<StageRun<RolledCluster>> ProveAsync(
+    private async Task<StageRun<RolledCluster>> RunWithProofAsync(
         string stage,
         Goal goal,
         RollHistory history,

@@ -24,7 +24,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
+        await LostParameterAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var selection = await ChooseAsync(run, cluster);
 
@@ -96,7 +96,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     /// </summary>
     private async Task<Goal> GoalForNamedSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal fullGoal)
     {
-        var namedSlots = NamedSlots.Parse(fullGoal, nameof(SlotToRefresh), SlotToRefresh!);
+        var namedSlots = SlotListParser.Parse(fullGoal, nameof(SlotToRefresh), SlotToRefresh!);
         var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, fullGoal, namedSlots);
         await run.Work.RecordGoalAsync(string.Join('+', instances));
 

@@ -21,7 +21,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
+        await LostParameterAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var goal = await GoalAsync(run, cluster, register: true);
 
@@ -42,7 +42,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
     private async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, bool register)
     {
         var currentGoal = cluster.PresentGoal;
-        var slots = SlotToRestart is null ? currentGoal.All : NamedSlots.Parse(currentGoal, nameof(SlotToRestart), SlotToRestart);
+        var slots = SlotToRestart is null ? currentGoal.All : SlotListParser.Parse(currentGoal, nameof(SlotToRestart), SlotToRestart);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         // Use the time of the command's first run as the restart's ID. Each restarted slot has this ID in its task definition, so a resumed

@@ -130,7 +130,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         var nodes = await cluster.NodesAsync(cancellation);
 
         // The test writes use their own connection, so that they do not delay the roll's requests.
-        var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
+        var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Dedicated);
         var endpoint = await EndpointClientAsync(cancellation);
         return await WriterProof.StartAsync(client, options, context.Clock, cancellation, Steps, endpoint);
     }

@@ -39,7 +39,7 @@ internal sealed record RotateSecretsCommand : Command
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
         var (image, version) = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
         await cluster.Secrets.Material.RequireCertificatesAsync(run.Cancellation);
-        await LossAdvice.RequireNoneLostAsync(run.Context, run.Cancellation);
+        await LostParameterAdvice.RequireNoneLostAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
 
         var nodes = await cluster.NodesAsync(run.Cancellation);

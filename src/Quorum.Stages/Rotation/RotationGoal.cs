@@ -18,8 +18,8 @@ internal sealed record RotationGoal(int CertificateGeneration, IReadOnlyList<str
     {
         if (ResumesAfterClientRestart(state, clientsRestarted)) users = [];
 
-        var isIssued = state.Step is RotationStep.Certificates or RotationStep.Distrust;
-        return new(isIssued ? state.Certificates : state.Certificates + 1, users);
+        var hasNewCertificates = state.Step is RotationStep.Certificates or RotationStep.Distrust;
+        return new(hasNewCertificates ? state.Certificates : state.Certificates + 1, users);
     }
 
     /// <summary>

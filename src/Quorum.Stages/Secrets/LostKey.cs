@@ -17,12 +17,12 @@ internal sealed record LostKey(string Parameter, string AllowValue, string Conse
     public static Remedy NextSteps(IReadOnlyList<LostKey> keys, string region)
     {
         var replaceCommand = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.AllowValue)));
-        var costs = string.Join(", and ", keys.Select(key => key.Consequences));
+        var consequences = string.Join(", and ", keys.Select(key => key.Consequences));
         var commands = keys.Select(key =>
             ShellCommand.Of($"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}"));
         return $"if you have a copy, store it again before a task restarts (add --key-id if the cluster has its own KMS key): "
             + $"{commands.Aggregate((first, second) => first.Then(second))}\n"
-            + $"or generate a replacement for the lost value with {replaceCommand}; as a result, {costs}";
+            + $"or generate a replacement for the lost value with {replaceCommand}; as a result, {consequences}";
     }
 
     private static LostKey[] All(SecretNames names) =>

@@ -24,7 +24,8 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     private SnapshotSchedule Schedule => goal.Schedule;
 
     /// <summary>Returns true if Quorum manages the snapshot lifecycle policy with this name.</summary>
-    public static bool IsOwn(string policy) => IdsOf(RepositoryGoal.DefaultName).Concat(IdsOf(RepositoryGoal.BackupName)).Contains(policy);
+    public static bool IsManagedByQuorum(string policy) =>
+        IdsOf(RepositoryGoal.DefaultName).Concat(IdsOf(RepositoryGoal.BackupName)).Contains(policy);
 
     /// <summary>Returns the active policies, most frequent first. They start at different minutes, so that they seldom overlap.</summary>
     public IEnumerable<SlmPolicyInfo> DesiredPolicies()

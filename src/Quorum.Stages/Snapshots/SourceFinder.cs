@@ -58,19 +58,20 @@ internal sealed class SourceFinder(CommandRun run, string option)
         var uuid = await run.Context.Store.ReadBootstrappedAsync(run.Cancellation);
         var ownFolder = BackupBucket.KeyPrefix(Settings.ClusterName, Settings.AccountId, Settings.Region) + uuid;
         var lines = folders.Select(folder => $"{Environment.NewLine}  {folder.Key}: last written {Durations.Day(folder.Value)}"
-            + (IsOwn(folder.Key) ? ", by this cluster" : ""));
-        var choices = folders.OrderBy(folder => IsOwn(folder.Key)).Select(folder => RemedyForFolder(folder.Key));
+            + (IsOwnFolder(folder.Key) ? ", by this cluster" : ""));
+        var choices = folders.OrderBy(folder => IsOwnFolder(folder.Key)).Select(folder => RemedyForFolder(folder.Key));
         throw new StageException(
             $"Nothing was changed: {bucket.Name} has the backups of {folders.Count} clusters named {cluster}, "
                 + $"and you must choose one:{string.Concat(lines)}",
             Remedy.Join(choices));
 
-        bool IsOwn(string folder) => folder == ownFolder;
+        bool IsOwnFolder(string folder) => folder == ownFolder;
 
         string SourceOf(string folder) => $"{bucket.Name}/{folder}/@{bucket.Region}";
 
         Remedy RemedyForFolder(string folder) =>
-            $"use {(IsOwn(folder) ? "this cluster's own" : "another cluster's")} backup: {Advice.Rerun.With(option, SourceOf(folder))}";
+            $"use {(IsOwnFolder(folder) ? "this cluster's own" : "another cluster's")} backup: "
+            + $"{Advice.Rerun.With(option, SourceOf(folder))}";
     }
 
     private async Task<Dictionary<string, DateTimeOffset>> FoldersAsync(BackupBucket bucket, string cluster)

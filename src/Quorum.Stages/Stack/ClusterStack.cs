@@ -102,7 +102,7 @@ internal sealed class ClusterStack : IDisposable
     /// Records where the Pulumi state may differ from AWS, so that a later run can correct the state. The record is a stack output. It
     /// lists the resources that may have been created, and those that need a refresh.
     /// </summary>
-    public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> staleUrns, CancellationToken cancellation)
+    public async Task SaveRepairNoteAsync(IEnumerable<GraphResource> creates, IEnumerable<string> staleUrns, CancellationToken cancellation)
     {
         await ReadAsync(cancellation);
         var note = RepairNote.ReadOrEmpty(State.Graph);

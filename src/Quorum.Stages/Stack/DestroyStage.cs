@@ -45,7 +45,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         await stack.RepairAsync(cancellation);
 
         var teardown = new Teardown(stack, named, progress);
-        if (teardown.WithoutAStack is { } noStackOutcome) return noStackOutcome;
+        if (teardown.NoStackOutcome is { } noStackOutcome) return noStackOutcome;
 
         var plan = await teardown.PlanAsync(cancellation);
         await teardown.PrepareAsync(plan, cancellation);

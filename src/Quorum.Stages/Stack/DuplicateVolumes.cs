@@ -30,7 +30,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     public async Task<IEnumerable<string>> CheckAsync(ResourceGraph stack)
     {
         var found = await AwsFailures.OrElse(_ => [], () => FindAsync(stack));
-        var wronglyAttached = found.FindAll(each => each.IsOnlyAnotherAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
+        var wronglyAttached = found.FindAll(each => each.IsWrongVolumeAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
         if (wronglyAttached.Count > 0)
             throw Refusal("The stack update was refused. A slot is not using the volume that the stack manages", wronglyAttached);
 
@@ -80,7 +80,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     // Never advise untagging the volume in use: it has the newest data, and the next boot would no longer attach it.
     private string RemedyFor(Conflict conflict) => conflict switch
     {
-        { IsOnlyAnotherAttached: true } =>
+        { IsWrongVolumeAttached: true } =>
             $"the stack's volume {conflict.SlotVolume.VolumeId} is detached, so check in EC2 which instance has {conflict.OtherIds}: "
             + $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.SlotVolume.VolumeId} "
             + $"and then delete that unused volume; "
@@ -96,7 +96,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     {
         public bool IsSlotVolumeAGuess => SlotVolume.VolumeId != ManagedId && !SlotVolume.IsAttached();
 
-        public bool IsOnlyAnotherAttached => !SlotVolume.IsAttached() && Others.Exists(other => other.IsAttached());
+        public bool IsWrongVolumeAttached => !SlotVolume.IsAttached() && Others.Exists(other => other.IsAttached());
 
         public IEnumerable<string> Duplicates => Others.Select(volume => volume.VolumeId);
 

@@ -17,7 +17,7 @@ internal delegate Task<bool> SlotLossCheck(IReadOnlyCollection<string> slots, Ca
 /// Checks the account for an existing volume before a plan creates a slot's volume. A slot finds its volume by tags, and cannot start if
 /// two volumes match.
 /// </summary>
-internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, SlotLossCheck survivesLossOf)
+internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, SlotLossCheck canLoseSlots)
 {
     /// <returns>The existing volumes to adopt instead of creating new volumes, each with its id.</returns>
     /// <exception cref="StageException">Some volumes require a decision by the user. The message lists them all.</exception>
@@ -88,7 +88,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     {
         var restored = candidates.FindAll(each => each.Snapshot is not null);
         var withoutConsent = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.ConsentName));
-        if (withoutConsent.Count == 0 || await survivesLossOf(restored.ConvertAll(each => each.Slot), cancellation)) return;
+        if (withoutConsent.Count == 0 || await canLoseSlots(restored.ConvertAll(each => each.Slot), cancellation)) return;
 
         var lines = "";
         foreach (var each in withoutConsent)

@@ -23,7 +23,7 @@ internal sealed record StackClients(
     public Facts? Facts { get; init; }
 
     /// <inheritdoc cref="AwsClients.SigningWriteClientAsync"/>
-    public Func<string, Task<HttpClient>> SignedForAChange { get; init; } = service => Task.FromResult(CreateSignedClient(service));
+    public Func<string, Task<HttpClient>> CreateWriteClient { get; init; } = service => Task.FromResult(CreateSignedClient(service));
 
     /// <summary>Few runs need S3 or KMS, so these clients are created on first use.</summary>
     public required Func<IAmazonS3> S3 { get; init; }
@@ -32,7 +32,7 @@ internal sealed record StackClients(
     public required Func<IAmazonKeyManagementService> Kms { get; init; }
 
     public static StackClients Of(AwsClients aws) =>
-        new(aws.Ecs, aws.Ec2, aws.Ssm, aws.SigningClient) { S3 = aws.S3, Kms = aws.Kms, SignedForAChange = aws.SigningWriteClientAsync };
+        new(aws.Ecs, aws.Ec2, aws.Ssm, aws.SigningClient) { S3 = aws.S3, Kms = aws.Kms, CreateWriteClient = aws.SigningWriteClientAsync };
 }
 
 /// <summary>The dependencies that a stage needs to open a stack.</summary>

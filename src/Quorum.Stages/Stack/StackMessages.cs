@@ -24,7 +24,7 @@ internal static class StackMessages
         var (summary, facts) = local is null
             ? ($"stack {stack}: {Describe(plan, PastTense)}",
                 [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.UnchangedCount}"), .. Counts(plan)])
-            : OfEmbedded(plan, outputs, local);
+            : DescribeEmbedded(plan, outputs, local);
         if (adoptedUrns.Count > 0) summary += $"; adopted {Words.List(adoptedUrns.Select(urn => urn.Split("::")[^1]))}";
         return plan.IsEmpty && adoptedUrns.Count == 0
             ? StageOutcome.Unchanged(ProvisionStage.Name, summary, facts)
@@ -73,7 +73,8 @@ internal static class StackMessages
         orderby count.Key
         select ($"{count.Key}".ToLowerInvariant(), $"{count.Value}");
 
-    private static (string Summary, (string, string)[] Facts) OfEmbedded(StackPlan plan, InfraOutputs outputs, EmbeddedAccount.Report local)
+    private static (string Summary, (string, string)[] Facts) DescribeEmbedded(
+        StackPlan plan, InfraOutputs outputs, EmbeddedAccount.Report local)
     {
         var (added, changed, removed) = (Count(OperationType.Create), Count(OperationType.Update), Count(OperationType.Delete));
         changed += Count(OperationType.Replace);

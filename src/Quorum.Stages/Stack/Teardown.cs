@@ -28,7 +28,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
     /// The "nothing to delete" outcome for an AWS profile that has no stack, otherwise null. If the cluster existed in AWS without a stack,
     /// an earlier check would have stopped the run.
     /// </summary>
-    public StageOutcome? WithoutAStack => stack.State.Exists || Settings.Cloud != CloudKind.Aws
+    public StageOutcome? NoStackOutcome => stack.State.Exists || Settings.Cloud != CloudKind.Aws
         ? null
         : StageOutcome.Unchanged(DestroyStage.Name, $"there is no stack {Settings.Profile}, so there is nothing to delete");
 
@@ -114,7 +114,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
         catch (StackException failure) when (failure.FailedDeletes.Count > 0)
         {
             // Record the failed deletions for the next run. Ignore errors in recording them, so that the original failure is reported.
-            await stack.NoteForRepairAsync([], failure.FailedDeletes, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await stack.SaveRepairNoteAsync([], failure.FailedDeletes, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }

@@ -46,7 +46,7 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
         List<GraphResource> foreign;
         try
         {
-            await stack.NoteForRepairAsync(uncertain, failure.FailedDeletes, cancellation);
+            await stack.SaveRepairNoteAsync(uncertain, failure.FailedDeletes, cancellation);
             if (uncertain.Count == 0) return false;
 
             foreign = await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(await FindAdoptableAsync());

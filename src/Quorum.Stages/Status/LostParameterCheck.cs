@@ -30,7 +30,7 @@ internal static class LostParameterCheck
 
         if (lost.All.Count == 0) return status;
 
-        var loss = LossAdvice.ProblemOf(lost);
+        var loss = LostParameterAdvice.ProblemOf(lost);
 
         // Without the SSM parameter that records the TLS state, Quorum queries a TLS cluster over plain HTTP. All other problems are then
         // side effects of those failed requests.

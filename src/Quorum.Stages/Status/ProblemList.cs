@@ -48,8 +48,8 @@ internal static class ProblemList
 
     /// <summary>Returns true if the command starts stopped slots and clears the temporary settings of an interrupted roll.</summary>
     public static bool IsRolling(WorkRecord work) => UnfinishedWorkRules.ProblemsFixedBy(work)
-        is FixedProblems.StoppedSlots or FixedProblems.StoppedOrNewSlots or FixedProblems.AnySlots or FixedProblems.RotatedSlots
-            or FixedProblems.WipedSlot;
+        is FixableProblems.StoppedSlots or FixableProblems.StoppedOrNewSlots or FixableProblems.AnySlots or FixableProblems.RotatedSlots
+            or FixableProblems.WipedSlot;
 
     public static DiagnosedProblem Of(WorkRecord work)
     {
@@ -80,7 +80,7 @@ internal static class ProblemList
         };
     }
 
-    private static bool IsRotation(WorkRecord work) => UnfinishedWorkRules.ProblemsFixedBy(work) == FixedProblems.RotatedSlots;
+    private static bool IsRotation(WorkRecord work) => UnfinishedWorkRules.ProblemsFixedBy(work) == FixableProblems.RotatedSlots;
 
     /// <summary>
     /// Reports only the lock and the running command, because other symptoms are expected while a run is changing the cluster.
@@ -100,11 +100,11 @@ internal static class ProblemList
     {
         var name = problem.Name;
         var fixScope = UnfinishedWorkRules.ProblemsFixedBy(work);
-        if (fixScope == FixedProblems.Everything) return true;
+        if (fixScope == FixableProblems.Everything) return true;
         if (name is "rotating" or "former-ca" or "certificate" or "unfinished") return false;
-        if (fixScope == FixedProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
-        if (fixScope == FixedProblems.LostData) return IsAboutLostData(name) && !RestoresOtherIndices(work, name, symptoms);
-        if (fixScope == FixedProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
+        if (fixScope == FixableProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
+        if (fixScope == FixableProblems.LostData) return IsAboutLostData(name) && !RestoresOtherIndices(work, name, symptoms);
+        if (fixScope == FixableProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
             return problem.Slot == work.ValueOf("--slot-to-wipe");
 
         if (!IsRolling(work) || problem.IsLasting || TransientProblems.Contains(name)) return false;
@@ -114,12 +114,12 @@ internal static class ProblemList
 
         return fixScope switch
         {
-            FixedProblems.AnySlots => true,
-            FixedProblems.StoppedSlots => name == "stopped",
+            FixableProblems.AnySlots => true,
+            FixableProblems.StoppedSlots => name == "stopped",
 
             // An interrupted RotateSecrets or WipeSlot can leave a slot stopped. Rerunning the command starts that slot again, but only if
             // Elasticsearch responds.
-            FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && symptoms.CurrentUuid is not null,
+            FixableProblems.RotatedSlots or FixableProblems.WipedSlot => name == "stopped" && symptoms.CurrentUuid is not null,
             _ => name is "stopped" or "no-service" || (symptoms.BootstrappedUuid is null && name != "not-starting"),
         };
     }

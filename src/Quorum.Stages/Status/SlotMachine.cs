@@ -54,7 +54,7 @@ internal sealed record SlotMachine
 
     public FailedPrerequisite FirstFailure => this switch
     {
-        { Missing.IsRefused: false, AlsoLacksVolume: true } => FailedPrerequisite.NoVolume,
+        { Missing.CannotLaunch: false, AlsoLacksVolume: true } => FailedPrerequisite.NoVolume,
         { Missing: not null } => FailedPrerequisite.Group,
         { IsImpaired: true } => FailedPrerequisite.Instance,
         { Volumes: [] } => FailedPrerequisite.NoVolume,

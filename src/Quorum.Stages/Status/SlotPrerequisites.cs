@@ -21,7 +21,7 @@ internal static class SlotPrerequisites
     /// <summary>
     /// Finds a slot whose instance, volume or ECS agent needs manual repair. Slots whose node has left the cluster take priority.
     /// </summary>
-    public static DiagnosedProblem? FindBroken(Symptoms symptoms)
+    public static DiagnosedProblem? FindBrokenSlot(Symptoms symptoms)
     {
         var slots = symptoms.Slots.Where(
             slot => slot.Machine is { FirstFailure: not (FailedPrerequisite.Group or FailedPrerequisite.StillStarting) }).ToList();
@@ -45,7 +45,7 @@ internal static class SlotPrerequisites
     }
 
     /// <summary>Finds slots whose instance has not been launched or is still starting.</summary>
-    public static DiagnosedProblem? FindMissing(Symptoms symptoms)
+    public static DiagnosedProblem? FindMissingInstance(Symptoms symptoms)
     {
         var slots = symptoms.Slots.Where(slot => slot.State == SlotState.WithoutInstance).ToList();
         var withoutInstance = slots.FindAll(slot => slot.Machine is null or { FirstFailure: FailedPrerequisite.Group });
@@ -65,7 +65,7 @@ internal static class SlotPrerequisites
         var reasons = missing.Select(slot => slot.Why).Distinct();
         var why = string.Join(
             "; ", reasons.DefaultIfEmpty("the instance or its zone was lost; Auto Scaling launches a new instance as soon as it can"));
-        var refusedSlot = slots.Find(slot => slot.Machine?.Missing is { IsRefused: true });
+        var refusedSlot = slots.Find(slot => slot.Machine?.Missing is { CannotLaunch: true });
         if (refusedSlot is null) return new(NoInstance, what, why, WaitAndCheck, ZoneLostPage);
 
         var cause = refusedSlot.Machine!.Missing!;

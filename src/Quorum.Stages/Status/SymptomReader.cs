@@ -142,7 +142,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         SlotOutputs slot, SlotService? service, SmokeObservation observation, CancellationToken cancellation)
     {
         var member = observation.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
-        var known = new SlotSymptoms(slot.Name, SlotState.Joined)
+        var baseSymptoms = new SlotSymptoms(slot.Name, SlotState.Joined)
         {
             IsMasterEligible = slot.MasterEligible,
             Zone = slot.Zone,
@@ -150,11 +150,12 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             IsMember = member is not null,
             VolumeSize = slot.VolumeSize,
         };
-        if (service is null) return member is null ? known with { State = SlotState.Unknown } : AsMember(known, slot, member, observation);
-        if (service.Desired == 0) return known with { State = SlotState.Stopped, LacksService = !service.Exists };
-        if (member is not null) return AsMember(known, slot, member, observation);
+        if (service is null)
+            return member is null ? baseSymptoms with { State = SlotState.Unknown } : AsMember(baseSymptoms, slot, member, observation);
+        if (service.Desired == 0) return baseSymptoms with { State = SlotState.Stopped, LacksService = !service.Exists };
+        if (member is not null) return AsMember(baseSymptoms, slot, member, observation);
 
-        if (!service.InstanceReady) return known with { State = SlotState.WithoutInstance };
+        if (!service.InstanceReady) return baseSymptoms with { State = SlotState.WithoutInstance };
 
         var rootResponse = observation.Roots.Values.Select(each => each.Value).FirstOrDefault(each => each?.Name == slot.Name);
         var joinFailure = await ReadJoinFailureAsync(context, cluster.Infra, slot.Name, service, cancellation);
@@ -163,7 +164,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var isWithinJoinBudget = age <= RollPolicies.For(context.Settings).JoinBudget;
         var stateWithoutFailure = isWithinJoinBudget ? SlotState.Starting : SlotState.NotJoined;
         var state = failure is null ? stateWithoutFailure : SlotState.Failing;
-        return known with
+        return baseSymptoms with
         {
             State = state,
             Cause = failure ?? joinFailure.Cause,
@@ -190,7 +191,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return $"set {setting} to {larger} in {file}, then run {Advice.Deploy}";
     }
 
-    private SlotSymptoms AsMember(SlotSymptoms known, SlotOutputs slot, NodeInfo member, SmokeObservation observation)
+    private SlotSymptoms AsMember(SlotSymptoms baseSymptoms, SlotOutputs slot, NodeInfo member, SmokeObservation observation)
     {
         var disk = observation.Stats.Value?.FirstOrDefault(each => each.Name == slot.Name);
         var holdsShards = member.HoldsData && !Roles.Reported(member.Roles).IsFrozenOnly();
@@ -198,7 +199,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var volumeBytes = (long)slot.VolumeSize << 30;
         var sizingGroup = context.Settings.Infra.Groups
             .FirstOrDefault(group => group.Name == slot.Group && group.VolumeSize > 0);
-        return known with
+        return baseSymptoms with
         {
             IsYoungest = member == lastStarted,
             IsDiskFull = holdsShards && disk is not null && DiskWatermark.Low(observation.Settings.Value).IsReachedOn(disk),
@@ -251,9 +252,14 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         string[] shards = [.. index.Select(copy => copy.ShardName)];
         try
         {
-            var (isLost, why, isGivenUp, maxCopies) = await client.DiagnoseAsync(index.First(), cancellation);
+            var (isLost, why, hasExhaustedRetries, maxCopies) = await client.DiagnoseAsync(index.First(), cancellation);
             var outdated = isLost ? await FindStaleCopiesAsync(index, cancellation) : [];
-            return new(index.Key, shards, isLost, why) { StaleCopies = outdated, HasExhaustedRetries = isGivenUp, MaxCopies = maxCopies };
+            return new(index.Key, shards, isLost, why)
+            {
+                StaleCopies = outdated,
+                HasExhaustedRetries = hasExhaustedRetries,
+                MaxCopies = maxCopies
+            };
         }
         catch (ElasticsearchException failure)
         {

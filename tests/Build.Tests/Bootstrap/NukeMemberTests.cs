@@ -61,15 +61,15 @@ public sealed class NukeMemberTests
         foreach (var file in Directory.GetFiles(BuildFolder, "Quorum.*.dll"))
         {
             var module = ModuleDefinition.ReadModule(file, readerParameters);
-            members.AddRange(module.GetTypeReferences().Where(IsOfNuke));
-            members.AddRange(module.GetMemberReferences().Where(IsOfNuke));
+            members.AddRange(module.GetTypeReferences().Where(IsNukeMember));
+            members.AddRange(module.GetMemberReferences().Where(IsNukeMember));
         }
 
         Assert.NotEmpty(members);
         return members;
     }
 
-    private static bool IsOfNuke(MemberReference member) => AssemblyOf(member).StartsWith("Nuke.", StringComparison.Ordinal);
+    private static bool IsNukeMember(MemberReference member) => AssemblyOf(member).StartsWith("Nuke.", StringComparison.Ordinal);
 
     private static string AssemblyOf(MemberReference member) => (member as TypeReference ?? member.DeclaringType).Scope.Name;
 

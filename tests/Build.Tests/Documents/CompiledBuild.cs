@@ -18,7 +18,8 @@ internal sealed class CompiledBuild
     ];
 
     /// <summary>The assemblies that a team can compile against. Quorum's other assemblies are not part of its public API.</summary>
-    private static readonly string[] TeamsReferences = ["Quorum.Build.dll", "Quorum.Infra.dll", "Nuke.*.dll", "Pulumi*.dll", "Serilog.dll"];
+    private static readonly string[] PublicAssemblies =
+        ["Quorum.Build.dll", "Quorum.Infra.dll", "Nuke.*.dll", "Pulumi*.dll", "Serilog.dll"];
 
     private readonly RepositoryCopy _copy;
 
@@ -45,16 +46,16 @@ internal sealed class CompiledBuild
     public void CompileBuild(string code, params string[] references)
     {
         var usings = XDocument.Load(_copy.At(Project)).Descendants("Using").SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
-        Compile("_build", OutputKind.ConsoleApplication, [code, GlobalUsings(usings)], [.. TeamsReferences, .. references]);
+        Compile("_build", OutputKind.ConsoleApplication, [code, GlobalUsings(usings)], [.. PublicAssemblies, .. references]);
     }
 
     /// <summary>Compiles the text of an <c>infra/Program.cs</c>.</summary>
-    public void CompileInfra(string code) => Compile("Infra", OutputKind.ConsoleApplication, [code], TeamsReferences);
+    public void CompileInfra(string code) => Compile("Infra", OutputKind.ConsoleApplication, [code], PublicAssemblies);
 
     /// <summary>Compiles code that needs Quorum's internal types, by replacing an assembly that has access to them.</summary>
     public void CompileInPlaceOf(string assembly, params string[] sources)
     {
-        string[] references = [.. TeamsReferences, "Quorum.Foundation.dll", "Quorum.Rollout.dll", "Quorum.Stages.dll"];
+        string[] references = [.. PublicAssemblies, "Quorum.Foundation.dll", "Quorum.Rollout.dll", "Quorum.Stages.dll"];
         Compile(assembly, OutputKind.DynamicallyLinkedLibrary, sources, references);
     }
 

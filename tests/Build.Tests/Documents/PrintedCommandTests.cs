@@ -29,7 +29,7 @@ public sealed partial class PrintedCommandTests
     {
         var run = new Invocation(profile, commandLine.Split(' '), Setting.Options);
         var commands = Sources.SelectMany(source => AdviceExpression().Matches(source.Code)).Select(ParseAdvice)
-            .Where(advice => advice.InheritsOptions(OptionPropagation.Address))
+            .Where(advice => advice.InheritsOptions(OptionPropagation.Connection))
             .Select(advice => Page.Arguments(run.Format(advice)))
             .ToList();
 

@@ -12,9 +12,9 @@ public sealed class InputScriptTests : IDisposable
     [InlineData("", "1", true)]
     [InlineData("staging", "1", false)]
     [InlineData("production", "2", false)]
-    public async Task Options_OfARun_CountForOneEnvironmentAndOneAttempt(string optionsFor, string attempt, bool areApplied)
+    public async Task Options_OfARun_CountForOneEnvironmentAndOneAttempt(string optionsEnvironment, string attempt, bool areApplied)
     {
-        var run = await ReadOptionsAsync(optionsFor, "es-a2-data+es-b2-data ", attempt);
+        var run = await ReadOptionsAsync(optionsEnvironment, "es-a2-data+es-b2-data ", attempt);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal(areApplied ? "words=--confirm search --allow es-a2-data+es-b2-data --clients-restarted\n" : "", Read("output"));
@@ -115,15 +115,16 @@ public sealed class InputScriptTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private Task<ProcessResult> ReadOptionsAsync(string optionsFor, string allow, string attempt) => RunAsync("read-options.sh", new()
-    {
-        ["ENVIRONMENT"] = "production",
-        ["OPTIONS_FOR"] = optionsFor,
-        ["GITHUB_RUN_ATTEMPT"] = attempt,
-        ["CONFIRM"] = "search",
-        ["ALLOW"] = allow,
-        ["CLIENTS_RESTARTED"] = "true",
-    });
+    private Task<ProcessResult> ReadOptionsAsync(string optionsEnvironment, string allow, string attempt) =>
+        RunAsync("read-options.sh", new()
+        {
+            ["ENVIRONMENT"] = "production",
+            ["OPTIONS_FOR"] = optionsEnvironment,
+            ["GITHUB_RUN_ATTEMPT"] = attempt,
+            ["CONFIRM"] = "search",
+            ["ALLOW"] = allow,
+            ["CLIENTS_RESTARTED"] = "true",
+        });
 
     private Task<ProcessResult> RunAsync(string script, Dictionary<string, string?> variables)
     {

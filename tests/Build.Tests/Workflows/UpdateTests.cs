@@ -53,7 +53,7 @@ public sealed class UpdateTests : IDisposable
     [Fact]
     public void Update_OfUntouchedFiles_WritesTheCurrentFilesAndClearsTheReminder()
     {
-        Assert.Contains("To update them, run ./build.sh Update", Reminder());
+        Assert.Contains("To update them, run ./build.sh Update", OutdatedWarning());
 
         var outcome = _update.Run(dryRun: false);
 
@@ -63,7 +63,7 @@ public sealed class UpdateTests : IDisposable
             _current[Path.GetRelativePath(PathOf(""), file)].Replace(Template.VersionPlaceholder, "2.0.0")
                 .Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", NewCommit).ReplaceLineEndings(),
             File.ReadAllText(file).ReplaceLineEndings()));
-        Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));
+        Assert.Equal(("", StageResult.Unchanged), (OutdatedWarning(), _update.Run(dryRun: false).Result));
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public sealed class UpdateTests : IDisposable
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
         var otherClusterWorkflow = Read(Deploy).Replace(NewCommit, OldCommit).Replace("with:\n", "with:\n      folder: ops/logs\n");
         var otherClusterFile = _folder.Write($"top/{Deploy}", otherClusterWorkflow);
-        Assert.Contains("workflows in a subfolder", Reminder());
+        Assert.Contains("workflows in a subfolder", OutdatedWarning());
 
         _update.Run(dryRun: false);
 
@@ -152,7 +152,7 @@ public sealed class UpdateTests : IDisposable
         Assert.StartsWith("ops-search-plan-", moved["concurrency"]["group"].Text);
         Assert.Empty(Directory.GetFiles(PathOf(".github/workflows")));
         Assert.Equal(otherClusterWorkflow, File.ReadAllText(otherClusterFile));
-        Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));
+        Assert.Equal(("", StageResult.Unchanged), (OutdatedWarning(), _update.Run(dryRun: false).Result));
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class UpdateTests : IDisposable
 
     private void Write(string path, string text) => _folder.Write($"top/ops/search/{path}", text);
 
-    private string Reminder()
+    private string OutdatedWarning()
     {
         using var errors = new StringWriter();
         _update.WarnIfOutdated(errors);

@@ -84,9 +84,9 @@ public sealed class RecordedResponseTests : PulumiTest
         Assert.All(pulumi.Calls.Where(call => call.StartsWith("refresh")), call => Assert.Contains("--target", call));
         var repaired = PulumiExport.Read(JsonElement.Parse(pulumi.State));
         Assert.Empty(repaired.Pending);
-        Assert.Equal(Lines(StateOf(6)), Lines(repaired));
+        Assert.Equal(ResourceLines(StateOf(6)), ResourceLines(repaired));
 
-        static IEnumerable<string> Lines(StackState state) =>
+        static IEnumerable<string> ResourceLines(StackState state) =>
             state.Graph.Resources.Select(each => $"{each.Urn} {each.Id} {each.Protect} {each.Parent} {each.Dependencies.Count}").Order();
     }
 

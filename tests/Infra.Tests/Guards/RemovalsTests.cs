@@ -47,5 +47,5 @@ public sealed class RemovalsTests
         Configs.Small with { SnapshotInterval = interval, BackupBucket = $"{bucket}@eu-west-3", BackupInterval = backupInterval };
 
     private static string Describe(ResourceGraph stack, InfraConfig wanted) =>
-        string.Join("; ", Removal.Lines(Removals.OfStack(stack, wanted)));
+        string.Join("; ", Removal.Lines(Removals.FindInStack(stack, wanted)));
 }

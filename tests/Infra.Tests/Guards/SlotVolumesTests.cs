@@ -65,7 +65,7 @@ public sealed class SlotVolumesTests
         var volumes = new SlotVolumes(
             () => Scripted.Client<IAmazonEC2>(Respond),
             Configs.Local("unused").WithInfraOptions(options),
-            survivesLossOf: (slots, _) => Task.FromResult(slots.Count < 2));
+            canLoseSlots: (slots, _) => Task.FromResult(slots.Count < 2));
         return volumes.FindVolumesToAdoptAsync(new([], 0, false, []) { Creates = [Wanted("es-a1"), Wanted("es-a2")] }, default);
     }
 

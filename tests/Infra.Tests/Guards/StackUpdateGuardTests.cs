@@ -89,9 +89,9 @@ public sealed class StackUpdateGuardTests
     [InlineData("available", "available", "es-a1", false)]
     [InlineData("in-use", "in-use", "es-a1", false)]
     public async Task SecondVolume_BlocksAnUpdateOnlyIfTheSlotUsesItInstead(
-        string ownState, string copyState, string runningSlot, bool isRefused)
+        string originalState, string copyState, string runningSlot, bool isRefused)
     {
-        var duplicates = DuplicateVolumeCheck(VolumeOf("vol-own", ownState), VolumeOf("vol-copy", copyState));
+        var duplicates = DuplicateVolumeCheck(VolumeOf("vol-own", originalState), VolumeOf("vol-copy", copyState));
         var stack = Stack.Of(Data, Stack.Resource("any", DriftGuard.GroupOf(runningSlot)));
 
         var failure = await Record.ExceptionAsync(() => duplicates.CheckAsync(stack));

@@ -65,7 +65,7 @@ public sealed class NodeGroupGraphTests
         var before = await Configs.Full.GraphAsync();
         var after = await NextGraphAsync(before, Configs.Full with { NodeGroups = """{ "data": {}, "master": { "Count": 5 } }""" });
 
-        Assert.Equal(["update parameter-initial-masters", "update parameter-seed-hosts"], Changes(before, after).Where(IsNoCreation));
+        Assert.Equal(["update parameter-initial-masters", "update parameter-seed-hosts"], Changes(before, after).Where(IsNotCreate));
         Assert.Equal(["es-master-a2", "es-master-b2"], SlotsToStart(before, after));
     }
 
@@ -77,7 +77,7 @@ public sealed class NodeGroupGraphTests
         string[] allowedVolumes = ["es-hot-a1-data"];
 
         var leaving = await NextGraphAsync(before, declared, new() { Allow = allowedVolumes });
-        Assert.DoesNotContain(Changes(before, leaving), IsNoCreation);
+        Assert.DoesNotContain(Changes(before, leaving), IsNotCreate);
         Assert.Equal(["es-a1", "es-b1"], SlotsToStart(before, leaving));
         Assert.Equal(10, Outputs(leaving).Slots.Count(slot => slot.Leaving));
 
@@ -156,7 +156,7 @@ public sealed class NodeGroupGraphTests
     private static IEnumerable<string> Changes(ResourceGraph before, ResourceGraph after) =>
         GraphDiff.Between(before, after).Changes.Select(change => $"{change.Change} {change.Name}");
 
-    private static bool IsNoCreation(string change) => !change.StartsWith("create");
+    private static bool IsNotCreate(string change) => !change.StartsWith("create");
 
     /// <summary>Returns the slots whose task definition is new or has changed.</summary>
     private static IEnumerable<string> SlotsToStart(ResourceGraph before, ResourceGraph after)

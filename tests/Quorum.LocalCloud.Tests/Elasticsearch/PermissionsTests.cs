@@ -8,13 +8,13 @@ namespace Quorum.LocalCloud.Tests.Elasticsearch;
 public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<SecuredCluster>
 {
     private const string ReadsAll = """{"indices":[{"names":"*","privileges":["read","view_index_metadata"]}]}""";
-    private const string OwnsShop = """{"indices":[{"names":"shop","privileges":["all"]}]}""";
+    private const string ShopOwnerRole = """{"indices":[{"names":"shop","privileges":["all"]}]}""";
     private const string Monitors = """{"cluster":["monitor"]}""";
     private const string NotModelled = "not modelled by the embedded Elasticsearch";
 
     [Theory]
     [InlineData(ReadsAll, "GET /.security-7/_search", 403, "on restricted indices [.security-7]")]
-    [InlineData(OwnsShop, "GET /shop,.tasks,billing/_count", 403, "on indices [billing] and restricted indices [.tasks]")]
+    [InlineData(ShopOwnerRole, "GET /shop,.tasks,billing/_count", 403, "on indices [billing] and restricted indices [.tasks]")]
     [InlineData("superuser", "GET /.kibana_1/_doc/1", 200, "found")]
     [InlineData("superuser", "DELETE /.kibana_1", 403, "indices:admin/delete")]
     [InlineData("superuser", "PUT /.security-7", 403, "indices:admin/create")]
@@ -23,10 +23,10 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData(Monitors, "GET /_index_template", 200, "index_templates")]
     [InlineData("""{"indices":[{"names":"*","privileges":["view_index_metadata"]}]}""", "GET /_resolve/index/shop", 200, "shop")]
     [InlineData("""{"indices":[{"names":"/sh(o|i)p/","privileges":["read"]}]}""", "GET /shop/_count", 200, "count")]
-    [InlineData(OwnsShop, "GET /_cat/recovery", 200, "shop")]
+    [InlineData(ShopOwnerRole, "GET /_cat/recovery", 200, "shop")]
     [InlineData("""{"cluster":["cluster:monitor/health_api"]}""", "GET /_health_report/disk", 200, "unknown")]
-    [InlineData(OwnsShop, "HEAD /none-*", 200, "")]
-    [InlineData(OwnsShop, "GET /sh*/_doc/1", 400, "does not support wildcards")]
+    [InlineData(ShopOwnerRole, "HEAD /none-*", 200, "")]
+    [InlineData(ShopOwnerRole, "GET /sh*/_doc/1", 400, "does not support wildcards")]
     [InlineData("""{"cluster":["cluster:monitor/nodes/stats"]}""", "GET /_nodes/stats/jvm", 200, "heap")]
     [InlineData("""{"cluster":["cluster:monitor/nodes/stats"]}""", "GET /_nodes/stats/fs", 403, "cluster:monitor/allocation/stats")]
     [InlineData("""{"cluster":["cluster:monitor/state"]}""", "GET /_cat/nodes", 403, "cluster:monitor/nodes/info")]
@@ -41,8 +41,8 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     }
 
     [Theory]
-    [InlineData(OwnsShop, "/_settings", "shop")]
-    [InlineData(OwnsShop, "/bill*/_settings", "")]
+    [InlineData(ShopOwnerRole, "/_settings", "shop")]
+    [InlineData(ShopOwnerRole, "/bill*/_settings", "")]
     [InlineData("viewer", "/_settings", "billing shop")]
     [InlineData(ReadsAll, "/_settings", ".dotted billing shop")]
     [InlineData(ReadsAll, "/*,-shop,-.*/_settings", "billing")]
@@ -59,7 +59,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [Fact]
     public async Task MultiGet_OfAForeignIndex_IsRefusedForEachDocument()
     {
-        var answer = await cluster.SendAsync(await cluster.NewUserAsync(OwnsShop), "POST /billing/_mget", """{"ids":["1"]}""");
+        var answer = await cluster.SendAsync(await cluster.NewUserAsync(ShopOwnerRole), "POST /billing/_mget", """{"ids":["1"]}""");
 
         Assert.Equal(200, answer.Status);
         Assert.Contains("indices:data/read/mget[shard]", $"{answer.Json!["docs"]![0]!["error"]!["reason"]}");
@@ -68,8 +68,8 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [Theory]
     [InlineData("superuser", "GET /.security-7/_search", null)]
     [InlineData("superuser", "HEAD /shop/_doc/1", null)]
-    [InlineData(OwnsShop, "GET /shop,billing/_search?ignore_unavailable=true", null)]
-    [InlineData(OwnsShop, "POST /_security/user/_has_privileges", "{}")]
+    [InlineData(ShopOwnerRole, "GET /shop,billing/_search?ignore_unavailable=true", null)]
+    [InlineData(ShopOwnerRole, "POST /_security/user/_has_privileges", "{}")]
     [InlineData("enrich_user", "GET /_cluster/health", null)]
     [InlineData("""{"indices":[{"names":"/shop<1-9>?/","privileges":["read"]}]}""", "GET /shop/_count", null)]
     [InlineData("""{"indices":[{"names":"shop","privileges":["indices:data/write/*"]}]}""", "PUT /shop/_doc/2", """{"a":1}""")]
@@ -84,7 +84,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [Fact]
     public async Task RunAs_WithThePermission_HasOnlyTheOtherUsersPermissions()
     {
-        var other = await cluster.NewUserAsync(OwnsShop);
+        var other = await cluster.NewUserAsync(ShopOwnerRole);
 
         var identity = await cluster.SendAsync(Elastic, "GET /_security/_authenticate", runAs: other);
         var health = await cluster.SendAsync(Elastic, "GET /_cluster/health", runAs: other);

@@ -235,9 +235,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.RecoveredBytesAsync(default));
         await Call(() => Client.CriticalDeprecationsAsync(default));
         await Call(() => Client.FeaturesToMigrateAsync(default));
-        await Call(() => Client.WhyStuckAsync("books", 0, layout.Copies.Single(IsOfBooks).Primary, node.Name, default));
+        await Call(() => Client.WhyStuckAsync("books", 0, layout.Copies.Single(IsBooksCopyOnNode).Primary, node.Name, default));
 
-        bool IsOfBooks(ShardCopy copy) => copy.Index == "books" && copy.NodeName == node.Name;
+        bool IsBooksCopyOnNode(ShardCopy copy) => copy.Index == "books" && copy.NodeName == node.Name;
     }
 
     private async Task CallOtherRoutesAsync(NodeInfo node)

@@ -47,13 +47,13 @@ internal sealed class ApiValidator(JsonNode schema)
             where endpoint["request"] is not null
             from url in Items(endpoint["urls"])
             let parts = $"{url["path"]}".Split('/', StringSplitOptions.RemoveEmptyEntries)
-            where parts.Length == segments.Length && parts.Zip(segments).All(pair => Fits(pair.First, pair.Second))
+            where parts.Length == segments.Length && parts.Zip(segments).All(pair => MatchesSegment(pair.First, pair.Second))
             where Items(url["methods"]).Any(method => $"{method}" == exchange.Method)
             orderby string.Concat(parts.Select(part => part[0] == '{' ? '1' : '0'))
             select endpoint;
         return matchingEndpoints.FirstOrDefault();
 
-        static bool Fits(string part, string segment) =>
+        static bool MatchesSegment(string part, string segment) =>
             part == segment || (part[0] == '{' && (part != "{index}" || segment is "_all" or [not '_', ..]));
     }
 

@@ -123,8 +123,8 @@ public sealed class RollLockTests : IAsyncLifetime
         public override async Task<PutParameterResponse> PutParameterAsync(
             PutParameterRequest request, CancellationToken cancellationToken = default)
         {
-            (var competitor, BeforeNextWrite) = (BeforeNextWrite, null);
-            if (competitor is not null) await competitor();
+            (var competingWrite, BeforeNextWrite) = (BeforeNextWrite, null);
+            if (competingWrite is not null) await competingWrite();
             return await base.PutParameterAsync(request, cancellationToken);
         }
     }

@@ -20,12 +20,12 @@ public sealed class FactsTests
         const int threads = 8, rounds = 200;
         using var start = new Barrier(threads);
 
-        var answers = await Task.WhenAll(Enumerable.Range(0, threads).Select(_ => OnItsOwnThread()));
+        var answers = await Task.WhenAll(Enumerable.Range(0, threads).Select(_ => ReadOnNewThread()));
 
         Assert.Equal(rounds, _reads);
         Assert.All(answers, threadAnswers => Assert.Equal(answers[0], threadAnswers));
 
-        Task<int[]> OnItsOwnThread() =>
+        Task<int[]> ReadOnNewThread() =>
             Task.Factory.StartNew(ReadEachRound, Cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
 
         Task<int[]> ReadEachRound() => Task.WhenAll(Enumerable.Range(0, rounds).Select(round =>
@@ -38,11 +38,11 @@ public sealed class FactsTests
     [Fact]
     public async Task Fact_DiscardedWhileItIsRead_IsReadAgainByTheNextReader()
     {
-        var slow = new TaskCompletionSource<int>();
-        var first = _facts.ReadAsync(Services, () => slow.Task, Cancellation);
+        var slowRead = new TaskCompletionSource<int>();
+        var first = _facts.ReadAsync(Services, () => slowRead.Task, Cancellation);
 
         _facts.DiscardAfterWrite();
-        slow.SetResult(-1);
+        slowRead.SetResult(-1);
 
         Assert.Equal((-1, 1), (await first, await ReadFactAsync(Services)));
     }
@@ -61,11 +61,11 @@ public sealed class FactsTests
     [Fact]
     public async Task Reader_WhenTheFirstOneIsCancelled_StillGetsAResult()
     {
-        var slow = new TaskCompletionSource<int>();
-        var first = _facts.ReadAsync(Services, () => slow.Task, Cancellation);
+        var slowRead = new TaskCompletionSource<int>();
+        var first = _facts.ReadAsync(Services, () => slowRead.Task, Cancellation);
         var second = ReadFactAsync(Services);
 
-        slow.SetCanceled(Cancellation);
+        slowRead.SetCanceled(Cancellation);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         Assert.Equal(1, await second);

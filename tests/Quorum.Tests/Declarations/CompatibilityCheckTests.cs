@@ -37,8 +37,8 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("logs-app-*", "priority: 101", @"\A\z")]
     [InlineData("logstash-*", "priority: 100", @"\A\z")]
     [InlineData("*-app", "", @"\A\z")]
-    public void Template_BesideABuiltInTemplate_NeedsAHigherPriority(string pattern, string priority, string verdict) =>
-        Assert.Matches(verdict, Plan((Template, $"index_patterns: '{pattern}'\n{priority}")));
+    public void Template_BesideABuiltInTemplate_NeedsAHigherPriority(string pattern, string priority, string message) =>
+        Assert.Matches(message, Plan((Template, $"index_patterns: '{pattern}'\n{priority}")));
 
     [Fact]
     public void Template_WhileBuiltInTemplatesAreOff_MayHaveTheirPriority()
@@ -52,8 +52,8 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("logs@custom", 0, "warning: .*get no replica")]
     [InlineData("traces-apm@custom", 0, "warning: .*get no replica")]
     [InlineData("logs@custom", 1, @"\A\z")]
-    public void CustomComponent_WithoutReplicas_IsWarnedOf(string name, int replicas, string verdict) =>
-        Assert.Matches(verdict, Plan(($"component-templates/{name}.yml", $"template:\n settings:\n  number_of_replicas: {replicas}")));
+    public void CustomComponent_WithoutReplicas_IsWarnedOf(string name, int replicas, string message) =>
+        Assert.Matches(message, Plan(($"component-templates/{name}.yml", $"template:\n settings:\n  number_of_replicas: {replicas}")));
 
     [Theory]
     [InlineData("watermarks-in-bytes", "refused: cluster/settings.json line .*250gb is reached on a volume of 100 GiB")]
@@ -85,9 +85,9 @@ public sealed class CompatibilityCheckTests : IDisposable
         var inCluster = Plan(("settings.yml", lines));
 
         _folder.Write(TeamFolder.Yml, File.ReadAllText(_folder[TeamFolder.Yml]) + lines);
-        var inImage = Verdict(() => _folder.Read().Warnings.Select(warning => $"warning: {warning}"));
+        var inImage = WarningsOrRefusal(() => _folder.Read().Warnings.Select(warning => $"warning: {warning}"));
 
-        Assert.All([inCluster, inImage], verdict => Assert.Matches(expectedText, verdict));
+        Assert.All([inCluster, inImage], message => Assert.Matches(expectedText, message));
     }
 
     [Fact]
@@ -265,7 +265,7 @@ public sealed class CompatibilityCheckTests : IDisposable
         return content;
     }
 
-    private static string Verdict(Func<IEnumerable<string>> check)
+    private static string WarningsOrRefusal(Func<IEnumerable<string>> check)
     {
         try
         {
@@ -289,7 +289,7 @@ public sealed class CompatibilityCheckTests : IDisposable
         }
 
         var settings = _folder.Settings;
-        return Verdict(() =>
+        return WarningsOrRefusal(() =>
             new DeclarationsPlanner(settings, ClusterDeclarations.Read(settings)).WarningsWithoutCluster(isNewCluster: true)
                 .Select(warning => $"warning: {warning}"));
     }

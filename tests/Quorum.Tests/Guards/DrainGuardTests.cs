@@ -65,7 +65,7 @@ public sealed class DrainGuardTests
 
         Assert.Equal(shape.Leaving, view.WithCopies(shape.Leaving));
         Assert.Equal(ReshapeReason.AwaitingIlmShrink(view, shape.Leaving)!.Name, Departures.DrainLeavingSlots(view)?.Why[0].Name);
-        Assert.Empty(new CapacityCheck(view, view.Present, view.Declared, SlotSet.Empty).FindShortages());
+        Assert.Empty(new CapacityCheck(view, view.Current, view.Declared, SlotSet.Empty).FindShortages());
     }
 
     private static Exclusions ExclusionsAfter(Dictionary<string, string?> write) =>

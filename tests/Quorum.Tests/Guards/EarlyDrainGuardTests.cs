@@ -17,7 +17,7 @@ public sealed class EarlyDrainGuardTests
     [InlineData(29, false, 0, false)]
     [InlineData(30, true, 0, false)]
     [InlineData(30, false, 100, false)]
-    public void Drain_BeginsOnceAfterThirtySeconds_UnlessARuleObjects(int seconds, bool hasDrained, int pendingTasks, bool begins)
+    public void Drain_BeginsOnceAfterThirtySeconds_UnlessARuleObjects(int seconds, bool hasDrained, int pendingTasks, bool beginsDrain)
     {
         var observed = Stable with
         {
@@ -25,7 +25,7 @@ public sealed class EarlyDrainGuardTests
             Memory = Stable.Memory with { LastActionAt = Make.Now.AddSeconds(-seconds), HasDrainedEarly = hasDrained },
         };
 
-        Assert.Equal(begins, EarlyDrain.TryBegin(new(observed, Goal, DrainPolicy)) is not null);
+        Assert.Equal(beginsDrain, EarlyDrain.TryBegin(new(observed, Goal, DrainPolicy)) is not null);
         Assert.Null(EarlyDrain.TryBegin(new(observed, Goal, DrainPolicy with { TakesBack = true })));
     }
 

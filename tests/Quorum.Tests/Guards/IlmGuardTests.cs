@@ -59,23 +59,23 @@ public sealed class IlmGuardTests
     [InlineData(0, 1, false)]
     [InlineData(2, 0, false)]
     [InlineData(ClusterSnapshot.Nowhere, 2, false)]
-    public void Shrink_AwaitsAnUpgradeOnlyIfAShardCannotReachItsOlderNode(int primary, int replica, bool awaits)
+    public void Shrink_AwaitsAnUpgradeOnlyIfAShardCannotReachItsOlderNode(int primary, int replica, bool awaitsUpgrade)
     {
         var first = Make.Shard("logs", 0, 2, 0) with { Filter = PinnedToB1 };
 
-        Assert.Equal(awaits, AwaitsAnUpgrade(first, Make.Shard("logs", 1, primary, replica)));
+        Assert.Equal(awaitsUpgrade, AwaitsAnUpgrade(first, Make.Shard("logs", 1, primary, replica)));
     }
 
     [Theory]
     [InlineData(0, true)]
     [InlineData(1, false)]
-    public void Shrink_AwaitsAnUpgradeOnlyIfItsTargetHasNoNodeForAReplica(int primary, bool awaits)
+    public void Shrink_AwaitsAnUpgradeOnlyIfItsTargetHasNoNodeForAReplica(int primary, bool awaitsUpgrade)
     {
         const string target = "shrink-ab12-logs";
         var replica = new CopyView(ClusterSnapshot.Nowhere, false, CopyState.Unassigned, false);
         var waiting = new ShardView(target, 1, [new(primary, true, CopyState.Started, true), replica]);
 
-        Assert.Equal(awaits, AwaitsAnUpgrade(Make.Shard("logs", 0, 1, 2), Make.Shard(target, 0, 0), waiting));
+        Assert.Equal(awaitsUpgrade, AwaitsAnUpgrade(Make.Shard("logs", 0, 1, 2), Make.Shard(target, 0, 0), waiting));
     }
 
     /// <summary>Only the first slot has the new version.</summary>

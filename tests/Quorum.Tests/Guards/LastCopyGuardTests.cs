@@ -6,24 +6,25 @@ namespace Quorum.Tests.Guards;
 
 public sealed class LastCopyGuardTests
 {
-    private const int Stopping = 0, AlsoStopping = 1, Staying = 2, AlsoStaying = 4;
+    private const int StoppingSlot = 0, StoppingSlot2 = 1, RunningSlot = 2, RunningSlot2 = 4;
 
     private static readonly Goal Goal = Make.Goal(3, 2);
-    private static readonly Observation TwoSlotsStopping = Make.Calm(Goal, ecs: ecs => ecs.With(Stopping, Stop).With(AlsoStopping, Stop));
+    private static readonly Observation TwoSlotsStopping =
+        Make.Calm(Goal, ecs: ecs => ecs.With(StoppingSlot, Stop).With(StoppingSlot2, Stop));
 
     [Theory]
-    [InlineData(Staying, Stopping, true, true)]
-    [InlineData(Staying, Stopping, false, false)]
-    [InlineData(Staying, null, true, false)]
-    [InlineData(AlsoStopping, Stopping, true, false)]
+    [InlineData(RunningSlot, StoppingSlot, true, true)]
+    [InlineData(RunningSlot, StoppingSlot, false, false)]
+    [InlineData(RunningSlot, null, true, false)]
+    [InlineData(StoppingSlot2, StoppingSlot, true, false)]
     public void Move_IsCancelledOnlyIfItTakesAPrimaryIntoTheStop(int source, int? target, bool isPrimary, bool isCancelled) =>
         Assert.Equal(isCancelled, IsCancelled(TwoSlotsStopping, Moving(source, target) with { Primary = isPrimary }));
 
     [Fact]
     public void Move_ThatLeavesACopyOutsideTheStop_Continues()
     {
-        Assert.False(IsCancelled(TwoSlotsStopping, Moving(Staying, Stopping), new(AlsoStaying, false, CopyState.Started, true)));
-        Assert.False(IsCancelled(TwoSlotsStopping, Moving(Staying, AlsoStaying) with { InSync = false }));
+        Assert.False(IsCancelled(TwoSlotsStopping, Moving(RunningSlot, StoppingSlot), new(RunningSlot2, false, CopyState.Started, true)));
+        Assert.False(IsCancelled(TwoSlotsStopping, Moving(RunningSlot, RunningSlot2) with { InSync = false }));
     }
 
     [Theory]
@@ -33,7 +34,7 @@ public sealed class LastCopyGuardTests
     {
         var memory = TwoSlotsStopping.Memory with { HasCancelled = true, LastActionAt = Make.Now.AddMilliseconds(-milliseconds) };
 
-        Assert.Equal(isCancelled, IsCancelled(TwoSlotsStopping with { Memory = memory }, Moving(Staying, Stopping)));
+        Assert.Equal(isCancelled, IsCancelled(TwoSlotsStopping with { Memory = memory }, Moving(RunningSlot, StoppingSlot)));
     }
 
     [Fact]
@@ -41,7 +42,7 @@ public sealed class LastCopyGuardTests
     {
         Assert.True(NeedMonitoring(TwoSlotsStopping.Cluster));
         Assert.True(NeedMonitoring(ClusterSnapshot.Unreachable(Make.Now, "no response", 6)));
-        Assert.False(NeedMonitoring(TwoSlotsStopping.Cluster with { Joined = Goal.All - SlotSet.Of(Stopping, AlsoStopping) }));
+        Assert.False(NeedMonitoring(TwoSlotsStopping.Cluster with { Joined = Goal.All - SlotSet.Of(StoppingSlot, StoppingSlot2) }));
 
         static bool NeedMonitoring(ClusterSnapshot cluster) =>
             MovesDuringAStop.NeedMonitoring(new(TwoSlotsStopping with { Cluster = cluster }, Goal, Policy.Default));

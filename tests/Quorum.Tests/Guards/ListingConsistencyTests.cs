@@ -65,12 +65,12 @@ public sealed class ListingConsistencyTests
     private async Task RecordWriteAsync(string name)
     {
         var recorder = _known.NewRecorder();
-        recorder.InnerHandler = new AcceptedWrite();
+        recorder.InnerHandler = new AcceptingHandler();
         var request = new RequestContext(false) { OriginalRequest = new PutParameterRequest { Name = name, Value = Value } };
         await recorder.InvokeAsync<PutParameterResponse>(new Amazon.Runtime.Internal.ExecutionContext(request, null));
     }
 
-    private sealed class AcceptedWrite : PipelineHandler
+    private sealed class AcceptingHandler : PipelineHandler
     {
         public override Task<T> InvokeAsync<T>(IExecutionContext executionContext) =>
             Task.FromResult((T)(object)new PutParameterResponse { Version = 1 });

@@ -208,12 +208,12 @@ public sealed class MovePlanTests
             OldCluster = EmptyOldCluster,
             IndicesInAnySnapshot = new HashSet<string> { "shop" }
         };
-        var unsaved = deletedAtSource with { IndicesInAnySnapshot = new HashSet<string>() };
+        var inNoSnapshot = deletedAtSource with { IndicesInAnySnapshot = new HashSet<string>() };
 
         Assert.Equal(["shop"], deletedAtSource.DeletedAtSource);
         Assert.Empty(ObstacleText(deletedAtSource));
-        Assert.Empty(unsaved.DeletedAtSource);
-        Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", ObstacleText(unsaved));
+        Assert.Empty(inNoSnapshot.DeletedAtSource);
+        Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", ObstacleText(inNoSnapshot));
         Assert.Empty((deletedAtSource with { OldCluster = OldCluster([], Shard) }).DeletedAtSource);
         Assert.Empty((deletedAtSource with { Request = All with { Except = ["shop"] } }).DeletedAtSource);
         Assert.Empty(AfterEarlierRound(deletedAtSource, source: null).DeletedAtSource);
@@ -273,7 +273,8 @@ public sealed class MovePlanTests
     [Theory]
     [InlineData("200", "^$", "a different index of that name")]
     [InlineData("2000", "missing from this snapshot", "missing from this snapshot")]
-    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string expectedWithCopy)
+    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(
+        string created, string expectedWithoutCopy, string expectedWithCopy)
     {
         var plan = Plan("shop") with
         {
@@ -281,7 +282,7 @@ public sealed class MovePlanTests
             Request = LastRound
         };
 
-        Assert.Matches(atFirst, ObstacleText(plan));
+        Assert.Matches(expectedWithoutCopy, ObstacleText(plan));
         Assert.Matches(expectedWithCopy, ObstacleText(With(AfterEarlierRound(plan), CurrentMark)));
     }
 
@@ -334,10 +335,10 @@ public sealed class MovePlanTests
     [InlineData("now", "shop", false, false)]
     [InlineData("now", "shop", true, true)]
     [InlineData(".kibana", ".kibana_1", false, true)]
-    public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string holder, bool copyHasAliases, bool expected)
+    public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string aliasedIndex, bool copyHasAliases, bool expected)
     {
         var plan = With(AfterEarlierRound(Plan("shop")), EarlierMark with { HasAliases = copyHasAliases });
-        plan = plan with { Target = plan.Target with { Aliases = new Dictionary<string, string[]> { [alias] = [holder] } } };
+        plan = plan with { Target = plan.Target with { Aliases = new Dictionary<string, string[]> { [alias] = [aliasedIndex] } } };
 
         Assert.Equal(expected, plan.RestoresAliases);
         Assert.False((plan with { OldCluster = OldCluster([], Shard) }).RestoresAliases);

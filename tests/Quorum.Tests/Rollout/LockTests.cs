@@ -190,11 +190,11 @@ public sealed class LockTests
     public async Task Acquire_OvertakenBetweenItsReadAndItsWrite_DoesNotHoldTheLock(int earlierVersions)
     {
         _versions.AddRange(Enumerable.Repeat("free", earlierVersions));
-        var overtaken = new SsmLock(new(Scripted.Client<IAmazonSimpleSystemsManagement>(AnswerAfterBob), "/quorum/test"));
+        var racedLock = new SsmLock(new(Scripted.Client<IAmazonSimpleSystemsManagement>(RespondAfterBobWrites), "/quorum/test"));
 
-        Assert.False((await overtaken.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
+        Assert.False((await racedLock.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
 
-        object AnswerAfterBob(object request)
+        object RespondAfterBobWrites(object request)
         {
             if (request is not PutParameterRequest put || _versions.Count > earlierVersions) return Respond(request);
 

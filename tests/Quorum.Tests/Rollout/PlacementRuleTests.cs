@@ -17,7 +17,7 @@ public sealed class PlacementRuleTests
         _ => SlotRoles.Hot,
     });
 
-    private static readonly ShardView OnA1AndC2 = Make.Shard("logs", 0, 0, 5);
+    private static readonly ShardView ShardOnA1AndC2 = Make.Shard("logs", 0, 0, 5);
 
     private static readonly AllocationFilter? OnlyA1 = AllocationFilter.Of(["index.routing.allocation.require._name=es-a1"]);
 
@@ -34,7 +34,7 @@ public sealed class PlacementRuleTests
     {
         var setting = $"index.routing.allocation.{filter}";
 
-        var decision = Decide([OnA1AndC2 with { Filter = AllocationFilter.Of([setting]) }]);
+        var decision = Decide([ShardOnA1AndC2 with { Filter = AllocationFilter.Of([setting]) }]);
 
         AssertHalts(decision, why, setting.Split('=')[0]);
     }
@@ -47,7 +47,7 @@ public sealed class PlacementRuleTests
 
     [Fact]
     public void Roll_PreferredTierHasNoNode_ContinuesInTheNext() =>
-        AssertHalts(Decide([OnA1AndC2 with { Tiers = [SlotRoles.Cold, SlotRoles.Hot] }]), why: null, "");
+        AssertHalts(Decide([ShardOnA1AndC2 with { Tiers = [SlotRoles.Cold, SlotRoles.Hot] }]), why: null, "");
 
     [Theory]
     [InlineData(4, "leaves room for only 6 of 8 copies")]
@@ -100,7 +100,7 @@ public sealed class PlacementRuleTests
     [Fact]
     public void Filter_WhileASlotNeedsItsRestartToTakeACopy_DoesNotBlock()
     {
-        var shard = OnA1AndC2 with { Filter = OnlyA1, Failure = new(SlotSet.Of(3), "no such file") };
+        var shard = ShardOnA1AndC2 with { Filter = OnlyA1, Failure = new(SlotSet.Of(3), "no such file") };
 
         Assert.Null(
             View(shard, observed => observed with { Cluster = observed.Cluster with { Health = HealthStatus.Yellow } }).CannotReturn);
@@ -110,13 +110,15 @@ public sealed class PlacementRuleTests
     [InlineData(0, null)]
     [InlineData(5, "logs")]
     public void Filter_ThatBarsOneOfTwoCopies_BlocksOnlyThatCopysSlot(int restartingSlot, string? index) =>
-        Assert.Equal(index, PlacementRules.FindConstrained(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restartingSlot))?.Index);
+        Assert.Equal(
+            index,
+            PlacementRules.FindConstrained(View(ShardOnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restartingSlot))?.Index);
 
     [Fact]
     public void Roll_FilterOfAShrinkThatIsUnderWay_IsWaitedFor()
     {
         var observed = Make.Calm(Goal, cluster: stable =>
-            stable with { Shards = [OnA1AndC2 with { Filter = OnlyA1 }], Shrinking = ["logs"] });
+            stable with { Shards = [ShardOnA1AndC2 with { Filter = OnlyA1 }], Shrinking = ["logs"] });
 
         var decision = Decider.Decide(observed, Goal, Policy.Default);
 
@@ -127,7 +129,8 @@ public sealed class PlacementRuleTests
     public void Roll_CopyMovesFromANodeAtItsLimit_IsCountedAtItsTarget()
     {
         var leaving = new CopyView(0, Primary: true, CopyState.Relocating, InSync: true) { Target = 2 };
-        ShardView[] shards = [new("logs", 0, [leaving, OnA1AndC2.Copies[1]]), Make.Shard("logs", 1, 0, 4), Make.Shard("logs", 2, 1, 3)];
+        ShardView[] shards =
+            [new("logs", 0, [leaving, ShardOnA1AndC2.Copies[1]]), Make.Shard("logs", 1, 0, 4), Make.Shard("logs", 2, 1, 3)];
 
         // The index has more shard copies than the slots can hold, but no slot exceeds total_shards_per_node after the move.
         shards = [.. shards, Make.Shard("logs", 3, ClusterSnapshot.Foreign, ClusterSnapshot.Foreign)];
@@ -138,7 +141,8 @@ public sealed class PlacementRuleTests
     [Fact]
     public void Filter_InARollback_DoesNotBlock() =>
         Assert.Null(View(
-            OnA1AndC2 with { Filter = OnlyA1 }, observed => observed with { Record = observed.Record.TurnBack("failed") }).CannotReturn);
+            ShardOnA1AndC2 with { Filter = OnlyA1 },
+            observed => observed with { Record = observed.Record.TurnBack("failed") }).CannotReturn);
 
     [Theory]
     [InlineData("", Rule)]
@@ -152,7 +156,9 @@ public sealed class PlacementRuleTests
     public void WaitForGreen_ReplicaThatAFilterBars_IsHopelessUnlessSomethingMayChange(string situation, string? haltReason)
     {
         CopyView unassigned = new(ClusterSnapshot.Nowhere, Primary: false, CopyState.Unassigned, InSync: false);
-        var shard = situation == "the index has all its copies" ? OnA1AndC2 : new ShardView("logs", 0, [OnA1AndC2.Copies[0], unassigned]);
+        var shard = situation == "the index has all its copies"
+            ? ShardOnA1AndC2
+            : new ShardView("logs", 0, [ShardOnA1AndC2.Copies[0], unassigned]);
         var view = View(
             shard with { Filter = OnlyA1 },
             observed => observed with
@@ -211,7 +217,7 @@ public sealed class PlacementRuleTests
     [Fact]
     public void Index_WithOnlyOneShardOnTheRestartingSlot_CannotReturn()
     {
-        var (first, second) = (OnA1AndC2 with { Filter = OnlyA1 }, Make.Shard("logs", 1, 0, 2) with { Filter = OnlyA1 });
+        var (first, second) = (ShardOnA1AndC2 with { Filter = OnlyA1 }, Make.Shard("logs", 1, 0, 2) with { Filter = OnlyA1 });
         var view = View(first, observed => observed with { Cluster = observed.Cluster with { Shards = [first, second] } });
 
         Assert.NotNull(PlacementRules.FindConstrained(view, SlotSet.Of(5)));
@@ -224,7 +230,7 @@ public sealed class PlacementRuleTests
     public void Slot_ForAShard_NeedsBothItsTierAndItsFilter(int slot, bool mayHold)
     {
         var inZoneA = AllocationFilter.Of(["index.routing.allocation.include._name=es-a*"]);
-        var shard = OnA1AndC2 with { Tiers = [SlotRoles.Hot], Filter = inZoneA };
+        var shard = ShardOnA1AndC2 with { Tiers = [SlotRoles.Hot], Filter = inZoneA };
 
         Assert.Equal(mayHold, PlacementRules.MayHold(View(shard), shard, slot));
     }

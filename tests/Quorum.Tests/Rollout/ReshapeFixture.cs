@@ -66,7 +66,7 @@ internal sealed record ReshapeFixture
         {
             HasRolled = HasRolled,
             HasRevived = HasRevived,
-            HasPassedRefusals = HasPassedRefusals,
+            HasPassedPreflight = HasPassedRefusals,
             WithLeftoverFiles = new LeftoverShardFiles(Shape.Staying - Shape.Goal.Data).Track(Cluster),
         };
 
@@ -77,12 +77,18 @@ internal sealed record ReshapeFixture
     public ReshapeFixture With(Func<ClusterSnapshot, ClusterSnapshot> change) => this with { Cluster = change(Cluster) };
 
     /// <param name="copySlots">The slots that hold the shard's copies. A <c>-</c> means an unassigned copy.</param>
-    public ReshapeFixture Shard(string copySlots, long gib = 1, SlotRoles tier = SlotRoles.Content, int? min = null, string? movesTo = null)
+    public ReshapeFixture Shard(
+        string copySlots, long gib = 1, SlotRoles tier = SlotRoles.Content, int? minCopies = null, string? movesTo = null)
     {
         var copies = copySlots.Split(' ').Select((name, number) => new CopyView(
             Shape.Goal.IndexOf(name), number == 0, name == "-" ? CopyState.Unassigned : CopyState.Started, true)).ToArray();
         if (movesTo is not null) copies[0] = copies[0] with { State = CopyState.Relocating, Target = Shape.Goal.IndexOf(movesTo) };
-        var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies]) { Bytes = gib << 30, Tiers = [tier], LeastCopies = min };
+        var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies])
+        {
+            Bytes = gib << 30,
+            Tiers = [tier],
+            LeastCopies = minCopies
+        };
         var health = shard.Started.IsEmpty ? HealthStatus.Red : shard.Unassigned > 0 ? HealthStatus.Yellow : Cluster.Health;
         return With(cluster => cluster with { Shards = cluster.Shards.Add(shard), Health = health });
     }

@@ -28,7 +28,7 @@ public sealed class ReshapePlanTests
         ["too many replicas"] = (
             new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2"),
             "each shard of logs has 4 copies, but tier data_content would have only 3 nodes"),
-        ["replicas follow the nodes"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, min: 1), null),
+        ["replicas follow the nodes"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, minCopies: 1), null),
         ["people have closed the rest"] = (
             new ReshapeFixture("*1:md *2:d>").Shard("a2 c2").WithExcludedNames("a1,b*"),
             "would have only 1 node"),

@@ -19,7 +19,7 @@ public sealed class DeployedCommitTests : IDisposable
         Commit(OurClone, "second");
     }
 
-    private MainBranch OnAWorkstation => new("main", OurClone, _ => null);
+    private MainBranch WorkstationBranch => new("main", OurClone, _ => null);
 
     private string OurClone => _folder["ours"];
 
@@ -67,7 +67,7 @@ public sealed class DeployedCommitTests : IDisposable
 
         Assert.Contains("shallow", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
         Assert.Contains("no git history", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
-        Assert.Null(DeployedCommit.Of(_folder.Path, OnAWorkstation));
+        Assert.Null(DeployedCommit.Of(_folder.Path, WorkstationBranch));
     }
 
     [Fact]
@@ -206,7 +206,7 @@ public sealed class DeployedCommitTests : IDisposable
         folder, "-c", "user.name=Test", "-c", "user.email=test@example.com",
         "commit", "--quiet", "--no-gpg-sign", "--allow-empty", "--message", subject);
 
-    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(OurClone, OnAWorkstation)}")!;
+    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(OurClone, WorkstationBranch)}")!;
 
     private void Clone(params string[] options) =>
         Run(_folder.Path, ["clone", "--quiet", "--no-local", .. options, "ours", "theirs"]);

@@ -29,12 +29,12 @@ public sealed class RepairAdviceTests
     [InlineData("books", null, true)]
     [InlineData("books+films", null, false)]
     [InlineData("books", "old-", false)]
-    public void Restore_FromAnotherSnapshot_DropsOnlyWhatItCovers(string indices, string? prefix, bool drops)
+    public void Restore_FromAnotherSnapshot_DropsOnlyWhatItCovers(string indices, string? prefix, bool supersedes)
     {
         var command = new RestoreDataCommand("nightly", "books", null, null, null);
 
         Assert.Equal(
-            drops ? WorkHandling.Supersedes : WorkHandling.LeavesUnfinished,
+            supersedes ? WorkHandling.Supersedes : WorkHandling.LeavesUnfinished,
             UnfinishedWorkRules.HandlingOf(command.ResumeCommand, Unfinished(indices, prefix)));
     }
 

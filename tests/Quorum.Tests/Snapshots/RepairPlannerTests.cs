@@ -223,7 +223,7 @@ public sealed class RepairPlannerTests
     [InlineData("logs", ".ds-logs-2027.01.31-000001", null)]
     [InlineData("b*", "books", "bikes")]
     [InlineData("films", "", "films")]
-    public void Request_ForLostAndMissingIndices_IsSplit(string indices, string repaired, string? rest)
+    public void Request_ForLostAndMissingIndices_IsSplit(string indices, string repaired, string? remainingIndices)
     {
         string[] lost = ["books", ".ds-logs-2027.01.31-000001", ".ds-logs-app-2027.01.31-000001"];
         var target = _target with { LostShardsByIndex = lost.ToDictionary(name => name, _ => _missingShards) };
@@ -232,7 +232,7 @@ public sealed class RepairPlannerTests
         var requested = RequestedIndices.Split(RestoreRequest.Read(indices: indices), target, _record, snapshots);
 
         Assert.Equal(repaired, string.Join('+', requested.ToRepair));
-        Assert.Equal(rest, requested.RemainingRequest is null ? null : string.Join('+', requested.RemainingRequest.Indices));
+        Assert.Equal(remainingIndices, requested.RemainingRequest is null ? null : string.Join('+', requested.RemainingRequest.Indices));
     }
 
     [Fact]

@@ -38,8 +38,8 @@ public sealed class RestoredIndexRuleTests
                 bool LosesAlias(string name) => rule.JoinedAliases(name, aliasesDuringRestore).Contains(alias);
             }
 
-            string[] IndicesWith(string alias, List<string> joining) =>
-                [.. current.GetValueOrDefault(alias, []), .. saved.GetValueOrDefault(alias, []).Intersect(joining)];
+            string[] IndicesWith(string alias, List<string> restoredWithAliases) =>
+                [.. current.GetValueOrDefault(alias, []), .. saved.GetValueOrDefault(alias, []).Intersect(restoredWithAliases)];
         }
     }
 
@@ -83,7 +83,7 @@ public sealed class RestoredIndexRuleTests
     [Fact]
     public void Drill_AmongIndicesAndStreams_TakesOneOfEachThatProvesMost()
     {
-        DrillSubject[] subjects =
+        DrillCandidate[] subjects =
         [
             new("written", "logs", IsWriteIndex: true, 900), new("rolled", "logs", IsWriteIndex: false, 20),
             new("huge", null, IsWriteIndex: false, 9_000_000), new("large", null, IsWriteIndex: false, 300_000),

@@ -18,7 +18,7 @@ public sealed class SnapshotChoiceTests
 
     private enum Kind
     {
-        Nightly, Manual, RedNightly, TeamsWhole, TeamsPart, TeamsPartWithState, Empty, Drill, Undo, Failed,
+        Nightly, Manual, RedNightly, CustomFull, CustomPartial, CustomPartialWithState, Empty, Drill, Undo, Failed,
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class SnapshotChoiceTests
         if (lastOwnSnapshot is null) throw new NotApplicableException();
 
         var chosen = history.Find(SnapshotChoice.For(history.All, RestoreRequest.Read(), Version).Parts.Single());
-        Assert.True(chosen.Kind is Kind.Nightly or Kind.Manual or Kind.TeamsWhole or Kind.TeamsPartWithState);
+        Assert.True(chosen.Kind is Kind.Nightly or Kind.Manual or Kind.CustomFull or Kind.CustomPartialWithState);
         Assert.True(chosen.Content.Started >= lastOwnSnapshot.Content.Started);
         Assert.Superset(lastOwnSnapshot.CompleteIndices, chosen.CompleteIndices);
     });
@@ -70,7 +70,7 @@ public sealed class SnapshotChoiceTests
         Assert.Equal(expected?.Content.Snapshot, newest?.Snapshot);
 
         bool HasAllLiveIndices(TakenSnapshot each) =>
-            each.Kind is Kind.TeamsWhole or Kind.TeamsPartWithState
+            each.Kind is Kind.CustomFull or Kind.CustomPartialWithState
             && each.CompleteIndices.Count > 0
             && each.CompleteIndices.IsSupersetOf(history.LiveIndices);
     });
@@ -78,7 +78,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void FullRestore_WithOnlyPartsAndAnEmptyFirstSnapshot_IsRefusedWithTheNextStep()
     {
-        SnapshotContent[] all = [TakeSnapshot(Kind.Manual, 1, []).Content, TakeSnapshot(Kind.TeamsPart, 2, ["orders"]).Content];
+        SnapshotContent[] all = [TakeSnapshot(Kind.Manual, 1, []).Content, TakeSnapshot(Kind.CustomPartial, 2, ["orders"]).Content];
 
         var refused = Assert.Throws<StageException>(() => SnapshotChoice.For(all, RestoreRequest.Read(), Version));
 
@@ -89,7 +89,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void FullRestore_FromAPartThatIsNamed_ReportsIt()
     {
-        var part = TakeSnapshot(Kind.TeamsPart, 2, ["orders"]).Content;
+        var part = TakeSnapshot(Kind.CustomPartial, 2, ["orders"]).Content;
         var choice = SnapshotChoice.For([part], RestoreRequest.Read(part.Snapshot), Version);
         Assert.Contains("may lack some of the cluster's indices", Assert.Single(choice.Lines));
     }
@@ -98,7 +98,7 @@ public sealed class SnapshotChoiceTests
     public void Features_BesideAnIndexOfANewerPart_ComeFirstAndFromTheirOwnSnapshot()
     {
         SnapshotContent[] all =
-            [TakeSnapshot(Kind.Nightly, 1, ["orders"]).Content, TakeSnapshot(Kind.TeamsPart, 2, ["orders"]).Content];
+            [TakeSnapshot(Kind.Nightly, 1, ["orders"]).Content, TakeSnapshot(Kind.CustomPartial, 2, ["orders"]).Content];
         var request = RestoreRequest.Read(indices: "orders", features: "global-state");
 
         var parts = SnapshotChoice.For(all, request, Version).Parts;
@@ -112,19 +112,19 @@ public sealed class SnapshotChoiceTests
     [Theory]
     [InlineData("Manual 1 films+orders, Nightly 2 orders", "*", null, "2 orders")]
     [InlineData("Manual 1 films+orders, Nightly 2 orders", "f*", null, "1 films")]
-    [InlineData("TeamsPart 1 orders, Undo 2 films+orders", "*", null, "1 orders")]
+    [InlineData("CustomPartial 1 orders, Undo 2 films+orders", "*", null, "1 orders")]
     [InlineData("Nightly 1 orders", "films", null, "1 films")]
     [InlineData("Nightly 1 orders", "orders", "global-state", "1 orders")]
     [InlineData("Nightly 1 orders, RedNightly 2 orders", null, "global-state", "1")]
     [InlineData("Manual 1", null, null, "1")]
-    [InlineData("TeamsWhole 1 films, TeamsPart 2 orders", null, null, "1")]
-    [InlineData("TeamsPart 1 orders, TeamsWhole 40 films", null, null, "40")]
-    [InlineData("Drill 1 orders, TeamsWhole 2 films", null, null, "2")]
-    [InlineData("TeamsWhole 1 films+orders, TeamsWhole 2 orders", null, null, "2")]
-    [InlineData("TeamsWhole 1 films+orders, TeamsPartWithState 2 orders", null, null, "1")]
-    [InlineData("Manual 1 films+orders, TeamsPartWithState 40 orders, TeamsPartWithState 80 orders", null, null, "1")]
-    [InlineData("Manual 1 films+orders, Manual 40, TeamsPartWithState 80 orders", null, null, "1")]
-    [InlineData("Manual 1 films+orders, Undo 40 orders, TeamsPartWithState 80 orders", null, null, "1")]
+    [InlineData("CustomFull 1 films, CustomPartial 2 orders", null, null, "1")]
+    [InlineData("CustomPartial 1 orders, CustomFull 40 films", null, null, "40")]
+    [InlineData("Drill 1 orders, CustomFull 2 films", null, null, "2")]
+    [InlineData("CustomFull 1 films+orders, CustomFull 2 orders", null, null, "2")]
+    [InlineData("CustomFull 1 films+orders, CustomPartialWithState 2 orders", null, null, "1")]
+    [InlineData("Manual 1 films+orders, CustomPartialWithState 40 orders, CustomPartialWithState 80 orders", null, null, "1")]
+    [InlineData("Manual 1 films+orders, Manual 40, CustomPartialWithState 80 orders", null, null, "1")]
+    [InlineData("Manual 1 films+orders, Undo 40 orders, CustomPartialWithState 80 orders", null, null, "1")]
     public void Request_AfterThisHistory_ComesFromTheSnapshotOfThatHour(string history, string? indices, string? features, string expected)
     {
         var request = RestoreRequest.Read(indices: indices, features: features);
@@ -136,10 +136,10 @@ public sealed class SnapshotChoiceTests
     }
 
     [Theory]
-    [InlineData("Nightly 1 orders, TeamsPart 2 orders",
+    [InlineData("Nightly 1 orders, CustomPartial 2 orders",
         "more recent data for orders is in later snapshots, which were not chosen because they are incomplete")]
-    [InlineData("TeamsWhole 1 orders", "check that this plan lists every index you need")]
-    [InlineData("TeamsPart 1 orders, Nightly 2 orders, Failed 3 orders, Drill 4 orders", null)]
+    [InlineData("CustomFull 1 orders", "check that this plan lists every index you need")]
+    [InlineData("CustomPartial 1 orders, Nightly 2 orders, Failed 3 orders, Drill 4 orders", null)]
     public void FullRestore_FromASnapshotThatMayLackSomething_ReportsIt(string history, string? note)
     {
         var lines = SnapshotChoice.For(Snapshots(history), RestoreRequest.Read(), Version).Lines;
@@ -149,7 +149,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Snapshot_ByHandThatLacksWhatTheOneBeforeHeld_IsNotComplete()
     {
-        var all = Snapshots("TeamsWhole 1 films+orders, TeamsWhole 2 orders").ConvertAll(each => each with { Metadata = null });
+        var all = Snapshots("CustomFull 1 films+orders, CustomFull 2 orders").ConvertAll(each => each with { Metadata = null });
         Assert.False(FullSnapshots.IsFull(all[1], all));
     }
 
@@ -221,7 +221,7 @@ public sealed class SnapshotChoiceTests
         var stamp = string.Create(CultureInfo.InvariantCulture, $"20270131-{hour:000000}-000");
         string[] completeIndices = kind switch
         {
-            Kind.TeamsPart or Kind.TeamsPartWithState or Kind.Drill => [.. live.Intersect(["orders"])],
+            Kind.CustomPartial or Kind.CustomPartialWithState or Kind.Drill => [.. live.Intersect(["orders"])],
             Kind.RedNightly => [.. live.Skip(1)],
             Kind.Empty => [],
             _ => live,
@@ -229,9 +229,9 @@ public sealed class SnapshotChoiceTests
         var policy = kind switch
         {
             Kind.Nightly or Kind.RedNightly or Kind.Failed => "quorum-nightly",
-            Kind.TeamsWhole => "weekly",
-            Kind.TeamsPart => "orders-hourly",
-            Kind.TeamsPartWithState => "orders-daily",
+            Kind.CustomFull => "weekly",
+            Kind.CustomPartial => "orders-hourly",
+            Kind.CustomPartialWithState => "orders-daily",
             _ => null,
         };
         var name = kind switch
@@ -246,7 +246,7 @@ public sealed class SnapshotChoiceTests
         var content = new SnapshotContent($"{name}-{stamp}", state, [.. listed.Select(IndexOf)], "8.19.0")
         {
             StartTimeInMillis = hour * 3_600_000L,
-            IncludeGlobalState = kind is not (Kind.TeamsPart or Kind.Drill),
+            IncludeGlobalState = kind is not (Kind.CustomPartial or Kind.Drill),
             DataStreams = [.. listed.Intersect([Stream])],
             Failures = [.. listed.Except(completeIndices).Select(lost => new SnapshotFailure(IndexOf(lost)))],
             Metadata = policy is null ? null : new() { ["policy"] = policy },

@@ -10,7 +10,7 @@ public sealed class DiagnosisTests
     private const string SecurityError = "1 of 4 nodes failed: security_exception: no role";
 
     private static readonly SlotSymptoms Starting = new("", SlotState.Starting), Member = new("", SlotState.Joined);
-    private static readonly SlotSymptoms Empty = Starting with { HasNeverJoined = true },
+    private static readonly SlotSymptoms NeverJoined = Starting with { HasNeverJoined = true },
         ForeignNode = Starting with { DataClusterUuid = "theirs" };
     private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), DiskFull = Member with { IsDiskFull = true };
     private static readonly UnassignedShards Lost = new("books", ["books[0]", "books[2]"], IsLost: true, "no copy");
@@ -23,13 +23,13 @@ public sealed class DiagnosisTests
         ["locked"] = (With(Stopped) with { IsBeingChanged = true }, "^being-changed .*Status$"),
         ["stopped"] = (With(Stopped), @"^stopped \| a stopped: .*StartSlots"),
         ["never started"] = (With(Stopped with { LacksService = true }), @"^no-service \| no ECS service for a: .*Deploy"),
-        ["voters down"] = (Unreachable(Stopped, Stopped, Empty), @"^stopped \| a, b stopped, and there is no master"),
+        ["voters down"] = (Unreachable(Stopped, Stopped, NeverJoined), @"^stopped \| a, b stopped, and there is no master"),
         ["two masters empty"] =
-            (Unreachable(Empty, Empty, Starting), @"^quorum-lost! .*2 of 3 .*\(a, b\).*ClusterName to q-2.*--restore-from q$"),
-        ["one empty, one foreign"] = (Unreachable(Empty, ForeignNode, Starting), "^quorum-lost!"),
-        ["one master empty"] = (Unreachable(Empty, Starting, Starting, Empty), "^starting "),
-        ["empty while a master leads"] = (With(Empty, Empty), "^starting "),
-        ["first deployment"] = (Unreachable(Empty, Empty, Empty) with { BootstrappedUuid = null }, "^starting "),
+            (Unreachable(NeverJoined, NeverJoined, Starting), @"^quorum-lost! .*2 of 3 .*\(a, b\).*ClusterName to q-2.*--restore-from q$"),
+        ["one empty, one foreign"] = (Unreachable(NeverJoined, ForeignNode, Starting), "^quorum-lost!"),
+        ["one master empty"] = (Unreachable(NeverJoined, Starting, Starting, NeverJoined), "^starting "),
+        ["empty while a master leads"] = (With(NeverJoined, NeverJoined), "^starting "),
+        ["first deployment"] = (Unreachable(NeverJoined, NeverJoined, NeverJoined) with { BootstrappedUuid = null }, "^starting "),
         ["masters deleted"] =
             (With(Member, Member, Member, ForeignNode) with { BootstrappedUuid = null }, "^earlier-cluster! . the data on d-data .*theirs"),
         ["foreign volume"] = (With(ForeignNode), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a$"),
@@ -51,7 +51,8 @@ public sealed class DiagnosisTests
         ["security away with a slot"] =
             (PartialNodeList(SecurityError, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),
         ["a node does not answer"] =
-            (Unreachable(Empty, Empty) with { WhyNodeListPartial = "1 of 4 nodes failed" }, "^partial-answer .*1 of 4.*Status$"),
+            (Unreachable(NeverJoined, NeverJoined) with { WhyNodeListPartial = "1 of 4 nodes failed" },
+                "^partial-answer .*1 of 4.*Status$"),
         ["feature lost"] = (Red(With(), Lost with { Feature = "kibana" }), "^shards-lost! .*RestoreData --restore-features kibana$"),
         ["feature and index lost"] = (Red(With(), Security with { Index = ".k", Feature = "kibana" }, Lost), "--restore-indices books$"),
         ["rotation waits"] = (With() with { Rotation = RotationStep.Trust }, "^rotating .*restart the applications.*--clients-restarted$"),

@@ -80,13 +80,13 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         if (expiry == Expiry.During) await RunAcrossTheExpiryAsync(point);
         else await DieAndWaitAsync(point, expiry == Expiry.YearsLater ? BeyondCaValidity : 2 * RemainingValidity);
 
-        var caOfTheRotation = State.Step is null ? null : ClusterCertificates.CaNames(PublishedCas)[^1];
+        var rotationCa = State.Step is null ? null : ClusterCertificates.CaNames(PublishedCas)[^1];
         await RequireStatusShowsServedExpiryAsync();
         await new Runner { BeforeEachWrite = TrackServedExpiries }.RunAsync(FollowAdviceAsync);
 
         Require(_regressedSlot is null, $"{_regressedSlot} went back to an expired certificate");
         Require(State.Step is null, "the rotation has not ended");
-        var isCaKept = caOfTheRotation is null || ClusterCertificates.CaNames(PublishedCas).Contains(caOfTheRotation);
+        var isCaKept = rotationCa is null || ClusterCertificates.CaNames(PublishedCas).Contains(rotationCa);
         Require(isCaKept, "the CA that the rotation had published is gone");
         Require(Lab.IsGreenAndComplete(await lab.StatusAsync()), "the cluster is not green with all its slots");
         await RequireStatusShowsServedExpiryAsync();

@@ -160,16 +160,20 @@ public sealed class RenewalGuardTests : LabScenario
         var (dates, now) = (await ReadDatesAsync(), Lab.Clock.Now);
         var valid = new SigningDates(now - (100 * Day), Ends: now + Day, FormerEnds: now - Day);
 
-        Assert.Equal(NoChanges, await ReissuedAsync(dates with { Signing = valid }));
+        Assert.Equal(NoChanges, await ReissuedCertificatesAsync(dates with { Signing = valid }));
 
         using var nextCa = CertificateAuthority.Create(Lab.ClusterName, now);
         await Lab.OnClusterAsync(cluster =>
             cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.NextCa, nextCa.ToPem(), overwrite: true, Lab.Cancellation));
 
-        Assert.Equal(NoChanges, await ReissuedAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigning = valid }));
-        Assert.Equal(Nodes, await ReissuedAsync(dates with { State = new(2, 1, RotationStep.Trust), Signing = valid with { Ends = now } }));
+        Assert.Equal(
+            NoChanges,
+            await ReissuedCertificatesAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigning = valid }));
+        Assert.Equal(
+            Nodes,
+            await ReissuedCertificatesAsync(dates with { State = new(2, 1, RotationStep.Trust), Signing = valid with { Ends = now } }));
 
-        Task<string> ReissuedAsync(CertificateDates observedDates) =>
+        Task<string> ReissuedCertificatesAsync(CertificateDates observedDates) =>
             ChangedCertificatesAsync(renewal => renewal.ReissueExpiredAsync(observedDates, Lab.Cancellation));
     }
 

@@ -111,8 +111,9 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
             await Lab.MustAsync("StartSlots");
         }
 
-        var followed = await new SimulatedOperator(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAdviceAsync();
-        output.WriteLine($"day {day}: {string.Join(" → ", followed)}");
+        var followedCommands = await new SimulatedOperator(Lab, new("away", "nobody has looked", _ => Task.CompletedTask))
+            .FollowAdviceAsync();
+        output.WriteLine($"day {day}: {string.Join(" → ", followedCommands)}");
 
         if (Lab.Transcript.Contains("restart the applications", StringComparison.Ordinal)) await RestartApplicationAsync();
         Assert.Equal(Lab.BookCount, await CountAsync(_application));

@@ -170,7 +170,7 @@ public sealed class HotfixSearchTests : CheckoutScenario
     private async Task SquashAndCorrectAHotfixAsync()
     {
         await DeployAHotfixAsync(() => Team.SetRetention(days: 365));
-        Team.Delete("hotfix");
+        Team.DeleteBranch("hotfix");
         foreach (var days in (int[])[365, 30])
         {
             Team.SetRetention(days);

@@ -31,7 +31,7 @@ public sealed class RemainingResourceTests : LabScenario
     [Fact]
     public async Task Destroy_BesideASlotsVolumeThatTheStackLacks_CountsItAsKeptData()
     {
-        var restored = new VolumeByHand(Lab, "es-b1").Copy();
+        var restored = new ManualVolumeChanges(Lab, "es-b1").Copy();
 
         var output = (await Lab.MustAsync(DestroyAllData)).Output;
 

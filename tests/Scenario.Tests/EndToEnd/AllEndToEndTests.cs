@@ -72,7 +72,7 @@ internal static class AllEndToEndTests
             ShellConnectionTests.EndToEndCase,
             TunnelTests.Roll,
             ClusterFolderTests.EndToEndCase,
-            VerdictTests.SameAsTheNode,
+            VerdictTests.EndToEndCase,
             MappingPageEndToEnd.EndToEndCase,
             ApplicationTests.Samples,
             .. ApiKeyTests.EndToEndCases,

@@ -53,11 +53,11 @@ internal static class CertificateEndToEnd
         var reason = refused.GetBaseException().Message;
         Assert.Contains("the node's certificate expired on", reason);
 
-        var followed = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
+        var followedCommands = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
             .FollowAdviceAsync();
 
-        Assert.Contains("RenewCertificates", followed);
+        Assert.Contains("RenewCertificates", followedCommands);
         Assert.Equal(Lab.BookCount, await CountAsync(application));
-        return new($"{reason}; {string.Join(" → ", followed)}: {Lab.BookCount} documents, read with the former CA file");
+        return new($"{reason}; {string.Join(" → ", followedCommands)}: {Lab.BookCount} documents, read with the former CA file");
     }
 }

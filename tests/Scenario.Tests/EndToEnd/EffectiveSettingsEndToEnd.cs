@@ -9,8 +9,8 @@ namespace Quorum.Scenarios.EndToEnd;
 internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 {
     private const string Low = "disk.watermark.low";
-    private const string ByteMarks = "disk.watermark.high=2gb;disk.watermark.flood_stage=1gb;" + Low;
-    private const string RatioMarks = "disk.watermark.high=98%;disk.watermark.flood_stage=99%;" + Low;
+    private const string ByteWatermarks = "disk.watermark.high=2gb;disk.watermark.flood_stage=1gb;" + Low;
+    private const string RatioWatermarks = "disk.watermark.high=98%;disk.watermark.flood_stage=99%;" + Low;
     private const string ConcurrentRecoveries = "node_concurrent_recoveries";
     private const string Incoming = "node_concurrent_incoming_recoveries", Outgoing = "node_concurrent_outgoing_recoveries";
 
@@ -26,14 +26,14 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         await lab.SendAsync("PUT", "/asked", """{"settings":{"routing.allocation.require._name":"es-a1"}}""");
 
         // The master looks at the disks only every 30 seconds, and may have seen the volume half filled.
-        await PutAsync($"{RatioMarks}=91.5%", resets: false);
+        await PutAsync($"{RatioWatermarks}=91.5%", resets: false);
         await lab.UntilAsync(() => RefusesAsync("disk_threshold", TeamSettingsTests.OldSlot));
 
         await CompareAsync(
             "disk_threshold", TeamSettingsTests.OldSlot, IsDiskFullAsync,
-            $"{RatioMarks}=0.91", $"{RatioMarks}=93.5%", $"{RatioMarks}=9.4e-1", $"{RatioMarks}=0.94d",
-            $"{RatioMarks}=95%;!{Low}=70%", $"{Low}=85%",
-            $"{ByteMarks}=1T", $"{ByteMarks}=10 GB ", $"{ByteMarks}=10240m",
+            $"{RatioWatermarks}=0.91", $"{RatioWatermarks}=93.5%", $"{RatioWatermarks}=9.4e-1", $"{RatioWatermarks}=0.94d",
+            $"{RatioWatermarks}=95%;!{Low}=70%", $"{Low}=85%",
+            $"{ByteWatermarks}=1T", $"{ByteWatermarks}=10 GB ", $"{ByteWatermarks}=10240m",
             $"{Low}.max_headroom=200GB", $"{Low}.max_headroom=1t", "enable=all");
         await CompareAsync(
             "enable", "es-b1", async () => (await ReadAsync()).Allocation != AllocationEnable.All,

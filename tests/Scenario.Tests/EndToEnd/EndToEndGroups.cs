@@ -8,7 +8,7 @@ internal static class EndToEndGroups
     public const int MaxSeconds = 900;
 
     /// <summary>The assumed duration of a test for a manually chosen seed. All other tests are listed in <c>seconds.txt</c>.</summary>
-    private const int SecondsOfASeed = 150;
+    private const int SecondsPerSeedTest = 150;
 
     /// <summary>The duration of each test, from <c>seconds.txt</c>.</summary>
     public static Dictionary<string, int> SecondsByTest { get; } =
@@ -38,5 +38,5 @@ internal static class EndToEndGroups
         }
     }
 
-    private static int SecondsOf(string testName) => SecondsByTest.GetValueOrDefault(testName, SecondsOfASeed);
+    private static int SecondsOf(string testName) => SecondsByTest.GetValueOrDefault(testName, SecondsPerSeedTest);
 }

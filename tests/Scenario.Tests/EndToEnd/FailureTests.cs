@@ -36,9 +36,10 @@ internal static class FailureTests
             "kill -9 of a node in another zone at each kind of step: the roll waits or halts, nothing is lost, it tells what was down",
             KillNodeEachStepAsync),
         new("other-node-id", "a slot that comes back without its data halts the roll; the next Deploy gives it back to it",
-            OtherNodeIdAsync),
+            ChangedNodeIdAsync),
         new("ecs-alone", "two of three voters cut off after a roll: Rollback --ecs-alone brings the cluster back", EcsAloneAsync),
-        new("no-answer", "no elected master, then no node at all: Deploy says so at once and brings the cluster back", NoAnswerAsync),
+        new("no-answer", "no elected master, then no node at all: Deploy says so at once and brings the cluster back",
+            UnreachableClusterAsync),
         new("kill-runner", "kill -9 of the runner in mid-roll: the rerun converges, no good slot is restarted twice", KillRunnerAsync),
         new("kill-localcloud", "kill -9 of the embedded AWS in mid-roll: the rerun converges, no good slot is restarted twice",
             KillCloudAsync),
@@ -170,7 +171,7 @@ internal static class FailureTests
         return tasks.Any(task => task.Group == $"service:{slot}" && task.HealthStatus?.Value == "HEALTHY");
     }
 
-    private static async Task<EndToEndResult> OtherNodeIdAsync(Lab lab)
+    private static async Task<EndToEndResult> ChangedNodeIdAsync(Lab lab)
     {
         // The entry point itself refuses a path that somebody configured, so it is the one that errs.
         const string entryPoint = EntryPointFiles.Script, correctPath = "path.data=$data\"", wrongPath = "path.data=$data/elsewhere\"";
@@ -204,7 +205,7 @@ internal static class FailureTests
         lab.ConfigureRecovery("60mb");
         var before = await lab.TasksBySlotAsync();
         await lab.MustDeployAsync();
-        var healed = new ConcurrentDictionary<string, Task>(StringComparer.Ordinal);
+        var healTasks = new ConcurrentDictionary<string, Task>(StringComparer.Ordinal);
         string[] voters = ["es-b1", "es-c1"];
         foreach (var slot in voters) await lab.InjectFaultAsync(slot, "cut");
         // What is wrong with them ends with their tasks.
@@ -212,13 +213,13 @@ internal static class FailureTests
         {
             if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
             foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
-                healed.GetOrAdd(slot, _ => lab.InjectFaultAsync(slot, "heal"));
+                healTasks.GetOrAdd(slot, _ => lab.InjectFaultAsync(slot, "heal"));
         });
         var rollback = await lab.OnClusterAsync(
             (context, cluster) => new RollbackCommand(EcsAlone: true).RollOnAsync(context, cluster, healOnRestart, lab.Cancellation));
         var report = rollback.Value.Report!;
-        await Task.WhenAll(healed.Values);
-        Require(healed.Count == voters.Length, "a slot that was cut off was not restarted");
+        await Task.WhenAll(healTasks.Values);
+        Require(healTasks.Count == voters.Length, "a slot that was cut off was not restarted");
         var after = await lab.TasksBySlotAsync();
         Require(before.All(slot => RevisionOf(after[slot.Key]) == RevisionOf(slot.Value)), "a slot does not run its earlier revision");
 
@@ -227,7 +228,7 @@ internal static class FailureTests
         return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);
     }
 
-    private static async Task<EndToEndResult> NoAnswerAsync(Lab lab)
+    private static async Task<EndToEndResult> UnreachableClusterAsync(Lab lab)
     {
         var slots = (await lab.TasksBySlotAsync()).Keys.Order(StringComparer.Ordinal).ToList();
         var messages = new List<string>();

@@ -47,7 +47,7 @@ internal static class RollTests
     private static async Task<EndToEndResult> RunNaiveLoopAsync(Lab lab)
     {
         await lab.RemoveSecurityReplicaAsync();
-        var restarts = await ScriptedRoll.CarelessAsync(lab);
+        var restarts = await ScriptedRoll.WithoutWaitingAsync(lab);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         await lab.SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
         await lab.UntilAsync(Lab.IsGreenAndComplete);

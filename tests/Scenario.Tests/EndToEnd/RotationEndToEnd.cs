@@ -39,8 +39,8 @@ internal static class RotationEndToEnd
     {
         using var clients = new ElasticClients(lab);
         await clients.SetUpAsync();
-        var pause = await lab.MustAsync("RotateSecrets");
-        Assert.Contains("must load every certificate", pause.Output);
+        var pausedRun = await lab.MustAsync("RotateSecrets");
+        Assert.Contains("must load every certificate", pausedRun.Output);
         Assert.Equal(Slots.Length, await clients.CountReachableNodesAsync());
 
         var expiresAt = await ShortenWithoutKeyAsync(lab, ValidityUntilSecondRoll);
@@ -54,9 +54,9 @@ internal static class RotationEndToEnd
         await clients.RestartAsync();
         Assert.Equal(Slots.Length, await clients.CountReachableNodesAsync());
 
-        var followed = await ExpireAndFollowAsync(lab, expiresAt);
+        var followedCommands = await ExpireAndFollowAsync(lab, expiresAt);
         Assert.Equal(Slots.Length, await clients.CountReachableNodesAsync());
-        return new($"{followed}; the samples in Python, Node and .NET reach all nodes with one restart");
+        return new($"{followedCommands}; the samples in Python, Node and .NET reach all nodes with one restart");
     }
 
     private static async Task<EndToEndResult> PauseAsync(Lab lab)
@@ -65,7 +65,7 @@ internal static class RotationEndToEnd
         await lab.MustAsync("RotateSecrets");
         var caPem = await lab.OnClusterAsync(async cluster => (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))!.CaPem);
 
-        var followed = await ExpireAndFollowAsync(lab, await ShortenWithoutKeyAsync(lab, ValidityUntilPause));
+        var followedCommands = await ExpireAndFollowAsync(lab, await ShortenWithoutKeyAsync(lab, ValidityUntilPause));
 
         var count = await lab.OnClusterAsync(async cluster =>
         {
@@ -75,7 +75,7 @@ internal static class RotationEndToEnd
             return await CountAsync(application);
         });
         Assert.Equal(Lab.BookCount, count);
-        return new($"{followed}: {count} documents, read with the CAs of the pause");
+        return new($"{followedCommands}: {count} documents, read with the CAs of the pause");
     }
 
     private static async Task<DateTimeOffset> ShortenWithoutKeyAsync(Lab lab, TimeSpan remainingValidity)
@@ -92,11 +92,11 @@ internal static class RotationEndToEnd
         Assert.Equal(["RenewCertificates"], PrintedAdvice.First((await lab.RunAsync(ResumeCommand)).Output)?.Commands);
         Assert.Contains("problem: the nodes' certificates expired on", (await lab.RunAsync("Status")).Output);
 
-        var followed = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
+        var followedCommands = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
             .FollowAdviceAsync();
 
         Assert.Null((await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation)))!.Step);
         Assert.All(await ExpiriesAsync(lab), each => Assert.True(each > expiresAt.AddDays(364)));
-        return string.Join(" → ", followed);
+        return string.Join(" → ", followedCommands);
     }
 }

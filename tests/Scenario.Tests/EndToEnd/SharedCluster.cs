@@ -66,7 +66,7 @@ public sealed class SharedCluster : IAsyncDisposable
 
         // A terminated test run must remove its containers, even while the cluster is still being set up.
         _onSigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => CloseOnSigterm());
-        foreach (var step in test.Shape.Steps) await step.Take(_lab);
+        foreach (var step in test.Shape.Steps) await step.Run(_lab);
         _baseline = new(_lab);
         if (test.ResetsCluster) await _baseline.CaptureAsync();
         _cluster = test.Cluster;

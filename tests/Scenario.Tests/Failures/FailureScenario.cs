@@ -82,10 +82,10 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
         {
             await SetUp(lab);
             await RequireSymptomAsync(lab, isExpected: true);
-            var followed = await new SimulatedOperator(lab, this).FollowAdviceAsync();
+            var followedCommands = await new SimulatedOperator(lab, this).FollowAdviceAsync();
             await RequireRecoveredAsync(lab);
             await RequireSymptomAsync(lab, isExpected: false);
-            return $"{string.Join(" → ", followed)}: green, {ExpectedDocuments.Sum(index => index.Count)} documents";
+            return $"{string.Join(" → ", followedCommands)}: green, {ExpectedDocuments.Sum(index => index.Count)} documents";
         }
         catch (Exception failure)
         {

@@ -18,14 +18,14 @@ internal static partial class RunbookSymptoms
             ["expired-certificate"] = IsRefusedAsExpiredAsync,
             ["failed-upgrade"] = HasFailedOnANewVersionAsync,
             ["lost-state"] = HasDamagedJournalAsync,
-            ["quorum-lost"] = WhenStatus(status => status is { Master: "", Problem.Name: "quorum-lost" }),
-            ["red"] = WhenStatus(status => status.Health == HealthStatus.Red),
-            ["runner-died"] = WhenStatus(status => status is { IsBeingChanged: true, UnderWay: [_, ..] }),
-            ["slot-lost"] = WhenStatus(status => status.Problem is { Runbook: "slot-lost" }),
-            ["slot-will-not-start"] = WhenStatus(status => status.Problem is { Name: "not-starting" or "other-cluster" }),
-            ["stuck-roll"] = WhenStatus(status => status is { UnderWay: [_, ..], Problem.Name: "unassigned" or "cramped" }),
+            ["quorum-lost"] = StatusMatches(status => status is { Master: "", Problem.Name: "quorum-lost" }),
+            ["red"] = StatusMatches(status => status.Health == HealthStatus.Red),
+            ["runner-died"] = StatusMatches(status => status is { IsBeingChanged: true, UnderWay: [_, ..] }),
+            ["slot-lost"] = StatusMatches(status => status.Problem is { Runbook: "slot-lost" }),
+            ["slot-will-not-start"] = StatusMatches(status => status.Problem is { Name: "not-starting" or "other-cluster" }),
+            ["stuck-roll"] = StatusMatches(status => status is { UnderWay: [_, ..], Problem.Name: "unassigned" or "cramped" }),
             ["wrong-deploy"] = RefusesNewIndicesAsync,
-            ["zone-lost"] = WhenStatus(status => status.Zones.Any(zone => zone.Slots.All(slot => !slot.InCluster))),
+            ["zone-lost"] = StatusMatches(status => status.Zones.Any(zone => zone.Slots.All(slot => !slot.InCluster))),
         };
 
     private static async Task<bool> IsRefusedAsExpiredAsync(Lab lab)
@@ -50,7 +50,8 @@ internal static partial class RunbookSymptoms
         return false;
     }
 
-    private static Func<Lab, Task<bool>> WhenStatus(Func<ClusterStatus, bool> predicate) => async lab => predicate(await lab.StatusAsync());
+    private static Func<Lab, Task<bool>> StatusMatches(Func<ClusterStatus, bool> predicate) =>
+        async lab => predicate(await lab.StatusAsync());
 
     private static async Task<bool> HasFailedOnANewVersionAsync(Lab lab)
     {

@@ -17,10 +17,10 @@ public sealed class CheckoutGuardTests : GuardScenario
     {
         Lab.Copy.Write(".git", "gitdir: missing");
 
-        Assert.Null(DivergenceFrom(UnknownCommit, isMainsWorkflow: true));
+        Assert.Null(DivergenceFrom(UnknownCommit, isMainWorkflow: true));
         Assert.NotNull(DivergenceFrom(UnknownCommit));
-        Assert.NotNull(DivergenceFrom(UnknownCommit with { EditedIn = "elsewhere" }, isMainsWorkflow: true));
-        Assert.NotNull(DivergenceFrom(UnknownCommit with { Base = UnknownCommit.Id }, isMainsWorkflow: true));
+        Assert.NotNull(DivergenceFrom(UnknownCommit with { EditedIn = "elsewhere" }, isMainWorkflow: true));
+        Assert.NotNull(DivergenceFrom(UnknownCommit with { Base = UnknownCommit.Id }, isMainWorkflow: true));
         Assert.Null(new CheckoutReview(Context).DescribeMissing("absent"));
     }
 
@@ -153,14 +153,14 @@ public sealed class CheckoutGuardTests : GuardScenario
         SetCommandLine("Deploy --volume-size 200 --infra-options logRetentionDays=30");
 
         Assert.Equal(["logRetentionDays"], UndoneItems(ofNodes));
-        Assert.Equal(0, await CountRemovalsAsync(isMainsWorkflow: false));
-        Assert.Equal(2, await CountRemovalsAsync(isMainsWorkflow: true));
+        Assert.Equal(0, await CountRemovalsAsync(isMainWorkflow: false));
+        Assert.Equal(2, await CountRemovalsAsync(isMainWorkflow: true));
 
-        async Task<int> CountRemovalsAsync(bool isMainsWorkflow)
+        async Task<int> CountRemovalsAsync(bool isMainWorkflow)
         {
             var record = new DeploymentRecord(deployedStack, new DeploymentHistory().With(manifest));
-            using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow, Advice.Deploy);
-            return (await reader.OfStackAsync(Lab.Cancellation))[0].Removals.Count;
+            using var reader = new ForeignChangeReader(Context, record, isMainWorkflow, Advice.Deploy);
+            return (await reader.FindInStackAsync(Lab.Cancellation))[0].Removals.Count;
         }
     }
 
@@ -203,8 +203,8 @@ public sealed class CheckoutGuardTests : GuardScenario
         return MainBranch.Of(Context.Settings);
     }
 
-    private Divergence? DivergenceFrom(DeployedCommit commit, bool isMainsWorkflow = false) =>
-        Divergence.Between(commit, Lab.Root, isMainsWorkflow, Advice.Deploy);
+    private Divergence? DivergenceFrom(DeployedCommit commit, bool isMainWorkflow = false) =>
+        Divergence.Between(commit, Lab.Root, isMainWorkflow, Advice.Deploy);
 
     private DeploymentRecord RecordOf(DeployedCommit commit, (Item, string)[] changes)
     {
@@ -212,9 +212,9 @@ public sealed class CheckoutGuardTests : GuardScenario
         return new(new() { Nodes = new(From: $"{commit}") { Manifest = manifest.Id } }, new DeploymentHistory().With(manifest));
     }
 
-    private List<string?> UndoneItems(DeploymentRecord record, bool isMainsWorkflow = false)
+    private List<string?> UndoneItems(DeploymentRecord record, bool isMainWorkflow = false)
     {
-        using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow, Advice.Deploy);
-        return [.. reader.OfImages().SelectMany(part => part.Removals).Select(removal => removal.ItemId)];
+        using var reader = new ForeignChangeReader(Context, record, isMainWorkflow, Advice.Deploy);
+        return [.. reader.FindInImages().SelectMany(part => part.Removals).Select(removal => removal.ItemId)];
     }
 }

@@ -70,7 +70,7 @@ public sealed class ConsentTests : LabScenario
         Lab.SetInfraOption("allow", "restored-es-a1-data");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var desiredVolume = (await context.CreateProvisionStage().ReadAsync(context.Settings, Lab.Cancellation)).Graph.Named("es-a1-data")!;
-        new VolumeByHand(Lab, "es-a1").Restore(Lab.Clock.Now);
+        new ManualVolumeChanges(Lab, "es-a1").Restore(Lab.Clock.Now);
 
         await Assert.ThrowsAsync<StageException>(() => AdoptAsync(Lab.Settings));
         await AdoptAsync(CommandLineSettings);

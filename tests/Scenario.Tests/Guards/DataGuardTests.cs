@@ -47,7 +47,7 @@ public sealed class DataGuardTests : LabScenario
     public async Task NewVolume_OfASlot_LeavesTheVolumeOfASlotWithALongerName()
     {
         await Lab.StopAsync("es-a1");
-        var other = new VolumeByHand(Lab, "es-a1").Copy();
+        var other = new ManualVolumeChanges(Lab, "es-a1").Copy();
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         await context.Aws.Ec2.CreateTagsAsync(new() { Resources = [other], Tags = [new("quorum:slot", "es-a10")] }, Lab.Cancellation);
 
@@ -107,7 +107,7 @@ public sealed class DataGuardTests : LabScenario
         await Lab.StopAsync("es-a1");
         await new Runner { DiesAfter = "TerminateInstances" }.RunAsync(() => Lab.RunAsync(NewVolumeCommand));
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
-        var newer = new VolumeByHand(Lab, "es-a1").Copy();
+        var newer = new ManualVolumeChanges(Lab, "es-a1").Copy();
 
         var resumed = await Lab.MustAsync(NewVolumeCommand);
 

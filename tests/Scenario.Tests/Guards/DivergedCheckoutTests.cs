@@ -28,8 +28,8 @@ public sealed class DivergedCheckoutTests : GuardScenario
         Assert.True(Read(same with { Logins = UnknownPart }, reader => reader.LacksEarlierLogins));
 
         Lab.Commit("Begin");
-        Assert.Empty(Read(same, reader => reader.OfImages()));
-        Assert.Single(Read(same with { Nodes = hotfixed }, reader => reader.OfImages()));
+        Assert.Empty(Read(same, reader => reader.FindInImages()));
+        Assert.Single(Read(same with { Nodes = hotfixed }, reader => reader.FindInImages()));
 
         T Read<T>(Deployed deployed, Func<ForeignChangeReader, T> read)
         {
@@ -74,7 +74,7 @@ public sealed class DivergedCheckoutTests : GuardScenario
         Lab.SetInfraOption("snapshotVersionDays", "14");
         using var reader = ReaderOf(new() { Stack = new(From: $"{deployed}") }, new());
 
-        var removals = RemovalPolicy.AllOf(await reader.OfStackAsync(Lab.Cancellation));
+        var removals = RemovalPolicy.AllOf(await reader.FindInStackAsync(Lab.Cancellation));
 
         Assert.StartsWith("shorten the retention of the logs", Assert.Single(removals).Verb);
     }

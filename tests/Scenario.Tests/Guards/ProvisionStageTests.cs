@@ -40,7 +40,7 @@ public sealed class ProvisionStageTests : GuardScenario
     public async Task Update_ThatBeginsToIgnoreATag_StillFindsADeletedVolume()
     {
         Lab.SetInfraOption("ignoreTags", """["Backup"]""");
-        new VolumeByHand(Lab, "es-a1").Delete();
+        new ManualVolumeChanges(Lab, "es-a1").Delete();
 
         await RunUntilStoppedAsync(new(Lab.Clock, check: Stop) { Clients = () => StackClients.Of(Context.Aws) });
 
@@ -93,7 +93,7 @@ public sealed class ProvisionStageTests : GuardScenario
     {
         var resources = SavedGraph.Resources.Where(each => each.Type != AwsTypes.EcsCluster);
         await Backend.SaveAsync(new(SavedGraph with { Resources = [.. resources], Outputs = JsonElement.Parse("{}") }, []));
-        var duplicate = new VolumeByHand(Lab, "es-a1").Copy();
+        var duplicate = new ManualVolumeChanges(Lab, "es-a1").Copy();
         var stage = new ProvisionStage(Lab.Clock)
         {
             Clients = () => StackClients.Of(Context.Aws),

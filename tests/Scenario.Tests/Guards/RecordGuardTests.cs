@@ -64,7 +64,7 @@ public sealed class RecordGuardTests : GuardScenario
         {
             var record = new DeploymentRecord(new() { Definitions = new(From: $"{deployed}") }, new());
             using var reader = new ForeignChangeReader(Context, record, isMainWorkflow: false, Advice.Deploy);
-            var removals = RemovalPolicy.AllOf(await reader.OfDefinitionsAsync(cluster: null, Lab.Cancellation));
+            var removals = RemovalPolicy.AllOf(await reader.FindInDefinitionsAsync(cluster: null, Lab.Cancellation));
             return removals.Select(removal => removal.Name).Where(name => name.StartsWith("user ", StringComparison.Ordinal)).Order();
         }
     }

@@ -63,7 +63,7 @@ public sealed class StackGuardTests : GuardScenario
         using var stack = await OpenAsync(Context.Settings);
         var resources = stack.State.Graph.Resources;
         await SaveAsync([.. resources.Select(each => each with { IsAdopted = each.Name == "es-a1-data" })]);
-        await stack.NoteForRepairAsync([], [stack.State.Graph.Named("es-b1-data")!.Urn], Lab.Cancellation);
+        await stack.SaveRepairNoteAsync([], [stack.State.Graph.Named("es-b1-data")!.Urn], Lab.Cancellation);
 
         await new SavedRefresh(stack, Lab.Cancellation).RefreshAllAsync();
 

@@ -119,7 +119,7 @@ public sealed class StackStepGuardTests : GuardScenario
     public async Task Update_WithoutChangesOrARefresh_RecordsItsStackAndSeeksNoDuplicates()
     {
         await StackRecord.None.WriteAsync(Context.Aws.Ssm, Context.Settings);
-        var duplicate = new VolumeByHand(Lab, "es-a1").Copy();
+        var duplicate = new ManualVolumeChanges(Lab, "es-a1").Copy();
         var settings = Context.Settings with { Provision = new() { Refresh = false } };
 
         var result = await Context.CreateProvisionStage().RunAsync(settings, Progress, Lab.Cancellation);

@@ -36,7 +36,7 @@ public sealed class StackUpdateEffectTests : GuardScenario
 
         var outcome = await UpdateAsync(hasKibana: false);
 
-        Assert.Equal(3, inventory.NamedSlotsOf(inventory.Sites[0]).Count());
+        Assert.Equal(3, inventory.SlotsWithDns(inventory.Sites[0]).Count());
         Assert.Equal(StageResult.Changed, outcome.Result);
         Assert.Contains(outcome.Facts, fact => fact.Value.Contains("lacked the DNS records of es-b1"));
     }

@@ -32,7 +32,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
     public List<(InterruptionPoint Point, CancelTiming Cancel)> Histories { get; private set; } = [];
 
     /// <summary>Plants a bug: the workflow step's shell does not forward the signal to the build.</summary>
-    public bool LosesTheSignal { get; set; }
+    public bool DropsSignal { get; set; }
 
     private bool IsLockHeld =>
         InitialState.ParametersOf(lab).TryGetValue($"{lab.Settings.ParameterPath}/roll/lock", out var lockJson)
@@ -124,7 +124,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
         void Signal()
         {
             (writesBefore, signalledAt) = (writes, lab.Clock.Now);
-            if (!LosesTheSignal) signal.Cancel();
+            if (!DropsSignal) signal.Cancel();
         }
     }
 

@@ -34,7 +34,7 @@ public sealed class CancelPropertyTests
         var situation = Situations.FindByName("deploy");
         await using var lab = await Lab.OpenAsync(situation.Shape);
         var testCase = await CancelCase.BeginAsync(lab, situation);
-        testCase.LosesTheSignal = true;
+        testCase.DropsSignal = true;
 
         var firstStop = testCase.Histories.Find(each => each.Point.Write.StopsANode).Point;
         var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(firstStop, CancelTiming.During));

@@ -148,7 +148,7 @@ internal static class Edits
             return edits.Select(edit => edit with { Apply = edit.Apply + (lab => WriteAll(lab, files)) });
         if (option?.RequiresKey is not { } requiredKey) return edits;
 
-        var prerequisite = EditsOf(Schema.Single(each => each.Name == (Setting.OfKey(requiredKey)?.Parameter ?? requiredKey))).First();
+        var prerequisite = EditsOf(Schema.Single(each => each.Name == (Setting.FindByKey(requiredKey)?.Parameter ?? requiredKey))).First();
         return edits.Select(edit => edit.WithPrerequisite(prerequisite));
     }
 

@@ -15,13 +15,13 @@ internal sealed partial class GraphCase
     /// Settings and files that are excluded from random edits. A different name, region or account would select another cluster, and the
     /// test edits these files itself.
     /// </summary>
-    private static readonly string[] NotEdited =
+    private static readonly string[] ExcludedFromEdits =
         ["ClusterName", "DeployRegion", "DeployAccount", "cluster/users", "cluster/ilm", "README.md"];
 
     /// <summary>Picks an edit of any setting or file that Plan accepts on top of main.</summary>
     private async Task<Edit> AnyEditAsync(string options = "")
     {
-        var all = Edits.All.Where(edit => !NotEdited.Any(edit.Name.StartsWith));
+        var all = Edits.All.Where(edit => !ExcludedFromEdits.Any(edit.Name.StartsWith));
 
         // Most edits change stack options, so pick only from the file edits half of the time.
         var files = all.Where(edit => edit.Name.Split('=')[0].IndexOfAny(['.', '/']) >= 0 || edit.Name == "Dockerfile");

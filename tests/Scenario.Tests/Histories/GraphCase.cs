@@ -30,7 +30,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
     private int _nameCounter;
     private int _retentionDays = 7;
     private int _volumeSize = 100;
-    private bool _hasBob = true, _mayHaveRejected;
+    private bool _hasBob = true, _mayHaveRejection;
 
     /// <summary>The image digests that were rolled back. Set only while main still contains their configuration.</summary>
     private List<string>? _rejectedDigests;
@@ -87,14 +87,14 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
             _rejectedDigests is not null && run.Output.Contains("  rolled back: "),
             $"a team that only merges was stopped: {run.Output}");
         await lab.MustAsync(PrintedAdvice.First(run.Output, "revert or correct")!.Commands[0]);
-        (_rejectedDigests, _mayHaveRejected) = (null, false);
+        (_rejectedDigests, _mayHaveRejection) = (null, false);
     }
 
     private async Task DeployMainAsync()
     {
         var run = await RunCheckedAsync(() => _team.RunInJobAsync("Deploy"), isNewest: true);
         Require(run.Succeeded || _hotfix is not null, $"main has all that was deployed, and its job was stopped: {run.Output}");
-        if (run.Succeeded) _mayHaveRejected = _rejectedDigests is not null;
+        if (run.Succeeded) _mayHaveRejection = _rejectedDigests is not null;
     }
 
     private async Task RunAgainAsync() => await RunCheckedAsync(() => _team.RunInJobAsync("Deploy", Pick(_commits)), isNewest: false);
@@ -159,7 +159,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         }
 
         _commits.Add(lab.Commit("Take the hotfix in"));
-        if (hotfix.IsCommitted) _team.Delete(Branch);
+        if (hotfix.IsCommitted) _team.DeleteBranch(Branch);
         if (Pick([true, false])) await RunReadOnlyAsync();
 
         (_hotfix, _retentionDays, _hasBob) = (null, hotfix.RetentionDays, _hasBob && !hotfix.DisablesBob);
@@ -168,27 +168,27 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
 
     private async Task RollBackAsync()
     {
-        if (_hotfix is not null || _mayHaveRejected) return;
+        if (_hotfix is not null || _mayHaveRejection) return;
 
         await DeployMainAsync();
-        var good = await DigestsAsync();
+        var goodDigests = await DigestsAsync();
         if (Pick([true, false])) await StoreOrRemoveASecretAsync();
         _commits.Add(await _team.PushAsync(Reconfigure));
         await DeployMainAsync();
-        var bad = await DigestsAsync();
+        var badDigests = await DigestsAsync();
         await Pick<Func<Task>>([StopANodeAsync, RestartAsync, RenewAsync, InjectOutageAsync])();
         var run = await _team.RunOnAsync(Pick([Workstation.Ann, Workstation.Ben]), "Rollback");
         Require(run.Succeeded, run.Output);
-        (_rejectedDigests, _mayHaveRejected) = (bad, true);
+        (_rejectedDigests, _mayHaveRejection) = (badDigests, true);
 
         foreach (var command in PrintedAdvice.First(run.Output)?.Commands ?? []) await lab.MustAsync(command);
-        Require(good.SequenceEqual(await DigestsAsync()), "the rollback has not brought the former image back");
+        Require(goodDigests.SequenceEqual(await DigestsAsync()), "the rollback has not brought the former image back");
     }
 
     /// <summary>Enlarges the disks as an on-call engineer would, while another change on main is waiting for approval.</summary>
     private async Task ProvisionAsync()
     {
-        if (_hotfix is not null || _mayHaveRejected) return;
+        if (_hotfix is not null || _mayHaveRejection) return;
 
         await DeployMainAsync();
         _commits.Add(await _team.PushAsync((Action)Reconfigure + (() => lab.Set("VolumeSize", $"{_volumeSize += 10}"))));

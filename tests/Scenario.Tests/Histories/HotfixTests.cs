@@ -57,7 +57,7 @@ public sealed class HotfixTests : LabScenario
     {
         await DeployAHotfixAsync(LengthenTheQueue);
         await Team.PushAsync(LengthenTheQueue);
-        Team.Delete("hotfix");
+        Team.DeleteBranch("hotfix");
         await Team.PushAsync(() => Lab.RemoveNodeSetting(QueueSetting));
 
         Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded, Lab.Transcript);

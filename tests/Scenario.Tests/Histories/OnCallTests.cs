@@ -36,7 +36,7 @@ public sealed class OnCallTests : LabScenario
         Assert.DoesNotContain("pipeline tidy", refused.Output);
 
         await Team.PushAsync(ApplyHotfix);
-        if (isCommitted) Team.Delete("hotfix");
+        if (isCommitted) Team.DeleteBranch("hotfix");
         await Team.PushAsync(() => Team.RemoveUser("ada"));
         var merged = await Team.RunInJobAsync("Deploy");
         Assert.True(merged.Succeeded, merged.Output);
@@ -60,7 +60,7 @@ public sealed class OnCallTests : LabScenario
         await Lab.MustAsync("Deploy");
         await Team.PushAsync(() => Team.AddUser("ada"));
         await Team.PushAsync(() => Team.SetRetention(days: 365));
-        Team.Delete("hotfix");
+        Team.DeleteBranch("hotfix");
         await Lab.SendAsync("DELETE", "/_ingest/pipeline/tidy");
 
         var smoke = await Lab.RunAsync("Smoke");

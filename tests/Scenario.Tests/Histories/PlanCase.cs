@@ -22,10 +22,10 @@ internal sealed partial class PlanCase(Lab lab, History history)
     private const string MissingParameter = $"/quorum/{Lab.ClusterName}/https";
 
     /// <summary>Plants a bug in the first commit's <c>plan.json</c>.</summary>
-    public Action<JsonObject>? BugInTheFile { get; init; }
+    public Action<JsonObject>? PlanFileBug { get; init; }
 
     /// <summary>Plants a bug in the output or result of the second commit's plans.</summary>
-    public Func<LabRun, LabRun>? BugInThePlan { get; init; }
+    public Func<LabRun, LabRun>? PlanOutputBug { get; init; }
 
     /// <summary>Returns how the plans were wrong, or null when Deploy refuses the first commit.</summary>
     public async Task<List<string>?> CheckAsync()
@@ -95,14 +95,14 @@ internal sealed partial class PlanCase(Lab lab, History history)
     {
         await lab.MustAsync("Plan");
         var plan = JsonNode.Parse(File.ReadAllText(lab.PathOf("artifacts/plan.json")))!.AsObject();
-        BugInTheFile?.Invoke(plan);
+        PlanFileBug?.Invoke(plan);
         lab.Copy.Write(EarlierPlan, plan.ToJsonString());
     }
 
     private async Task<LabRun> PlanAsync(string command)
     {
         var run = await RunAsync(command);
-        return BugInThePlan?.Invoke(run) ?? run;
+        return PlanOutputBug?.Invoke(run) ?? run;
     }
 
     /// <summary>

@@ -76,7 +76,7 @@ public sealed class PlanPropertyTests
             string history, Action<JsonObject>? fileBug = null, Func<LabRun, LabRun>? outputBug = null)
         {
             await using var lab = await Lab.OpenAsync(Edits.StartShape);
-            var testCase = new PlanCase(lab, History.FindByName(history)) { BugInTheFile = fileBug, BugInThePlan = outputBug };
+            var testCase = new PlanCase(lab, History.FindByName(history)) { PlanFileBug = fileBug, PlanOutputBug = outputBug };
             return string.Join('\n', (await testCase.CheckAsync())!);
         }
     }

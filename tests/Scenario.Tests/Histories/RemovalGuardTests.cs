@@ -73,7 +73,7 @@ public sealed class RemovalGuardTests : LabScenario
             await DefinitionsLostAsync());
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.OnClusterAsync(
-            (context, cluster) => new Removals(context).OfDefinitionsAsync(cluster, new(canceled: true))));
+            (context, cluster) => new Removals(context).FindInDefinitionsAsync(cluster, new(canceled: true))));
 
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
         Assert.Equal(

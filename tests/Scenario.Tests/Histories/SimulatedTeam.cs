@@ -53,7 +53,7 @@ internal sealed class SimulatedTeam(Lab lab)
     }
 
     /// <summary>Deletes a branch, so that no clone has its commits any more.</summary>
-    public void Delete(string branch)
+    public void DeleteBranch(string branch)
     {
         lab.Git("branch", "--delete", "--force", branch);
         lab.Git("reflog", "expire", "--expire=now", "--all");

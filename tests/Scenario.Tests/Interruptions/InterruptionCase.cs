@@ -81,12 +81,12 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         if (TimeUntilLockExpires() is { } remainingTime) await lab.Clock.Delay(remainingTime, lab.Cancellation);
 
         var hasMadeChanges = runner.Writes.Take(point.ArrivedWrites).Any(write => write.IsAChange);
-        var hasOtherFailed = false;
+        var otherCommandFailed = false;
         await WithTimeLimitAsync(() => bug is null ? Recover() : bug.WrapRecovery(lab, Recover));
-        await RequireValidFinalStateAsync(point.OtherCommand, hasOtherFailed, hasMadeChanges);
+        await RequireValidFinalStateAsync(point.OtherCommand, otherCommandFailed, hasMadeChanges);
         _recoveredStates.Add(interruptedState);
 
-        async Task Recover() => hasOtherFailed = await RecoverAsync(point.OtherCommand) is { Succeeded: false };
+        async Task Recover() => otherCommandFailed = await RecoverAsync(point.OtherCommand) is { Succeeded: false };
     }
 
     /// <summary>Returns the time until the lock expires, or null if it has expired or was never taken.</summary>
@@ -109,11 +109,11 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         return new(TimeUntilLockExpires() is null ? lab.Clock.Now : null, Facts.Digest(ownFiles));
     }
 
-    private async Task RequireValidFinalStateAsync(string? other, bool hasOtherFailed, bool hasMadeChanges)
+    private async Task RequireValidFinalStateAsync(string? other, bool otherCommandFailed, bool hasMadeChanges)
     {
         var printed = lab.Transcript;
         var finalState = await Facts.ReadAsync(lab, initialState);
-        if (hasOtherFailed)
+        if (otherCommandFailed)
         {
             finalState.Add(OtherCommandFact, "failed");
             Require(await CanSucceedAsync(other!), $"{other} fails before and after the command, so it shows nothing\n\n{printed}");

@@ -20,7 +20,7 @@ public sealed partial class LostWriteResponseTests
     /// Matches writes that are not retried under the same name. Only the first write of each such kind loses its response.
     /// </summary>
     [GeneratedRegex("/_create/|/_restore$|/_rollover$|^PUT /_snapshot/[^/]+/|^POST /_security/api_key$|^POST .*/token/")]
-    private static partial Regex UnrepeatedWrite { get; }
+    private static partial Regex NotRetriedWrite { get; }
 
     /// <summary>
     /// Matches requests that Quorum cannot retry, because a retry would be refused or would create a second secret. The command fails, and
@@ -55,7 +55,7 @@ public sealed partial class LostWriteResponseTests
 
     private bool ShouldLoseResponse(string call, Write write)
     {
-        if (UnrepeatedWrite.Match(write.Name) is { Success: true } kind) return _kindsWithLostResponse.Add(kind.Value);
+        if (NotRetriedWrite.Match(write.Name) is { Success: true } kind) return _kindsWithLostResponse.Add(kind.Value);
 
         var isRepeat = _callsAwaitingRetry.Remove(call);
         return !isRepeat && _callsAwaitingRetry.Add(call);

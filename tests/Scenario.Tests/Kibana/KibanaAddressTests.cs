@@ -14,14 +14,14 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     public const string ManagedBalancerOptions = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
         + "kibanaCertificate=arn:aws:acm:eu-central-1:000000000000:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 
-    private const string TeamBalancerOptions = $"kibanaHost=kibana.example.com;kibanaTargetGroup={TeamsBalancer.GroupArn}";
+    private const string TeamBalancerOptions = $"kibanaHost=kibana.example.com;kibanaTargetGroup={ExternalBalancer.GroupArn}";
     private const string GitHubOption = "gitHubRepository=octo-org@1234/octo-repo@5678", Service = "service:kibana";
 
     private static readonly Dictionary<string, (string Options, string[] Groups)> Addresses = new()
     {
         ["none"] = ("", []),
         ["ours"] = (ManagedBalancerOptions, ["quorum-test-kibana"]),
-        ["team's"] = (TeamBalancerOptions, [TeamsBalancer.Name]),
+        ["team's"] = (TeamBalancerOptions, [ExternalBalancer.Name]),
     };
 
     /// <summary>CI runs two of the twelve address changes for each commit.</summary>
@@ -42,7 +42,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     [MemberData(nameof(AddressChanges))]
     public async Task Address_FromAnyToAny_LeadsToOneVersionAndRestartsNoNode(string before, string after, bool upgrades)
     {
-        new TeamsBalancer(Lab).Make();
+        new ExternalBalancer(Lab).Create();
         var nodes = await NodeTasksAsync();
         if (before != "none") await ChangeAddressAsync("none", before);
         if (upgrades) Lab.Copy.Configure(("ElasticsearchVersion", "8.17.2"));
@@ -82,7 +82,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         SetOptions(TeamBalancerOptions);
         Assert.Contains("tools: it does not exist", await FailsAsync("deploy", "Deploy"));
 
-        new TeamsBalancer(Lab).CreateIncompatibleGroup();
+        new ExternalBalancer(Lab).CreateIncompatibleGroup();
 
         Assert.Matches("be ip but .*be HTTP but .*vpc-other.*no load balancer.*returns a redirect", await FailsAsync("deploy", "Deploy"));
         Assert.Equal(tasks, await Lab.TasksAsync());
@@ -92,14 +92,14 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task TeamsBalancer_ThatCannotReachKibana_FailsUntilItHasTheAdvisedGroup()
     {
-        new TeamsBalancer(Lab).Make("sg-of-the-team");
+        new ExternalBalancer(Lab).Create("sg-of-the-team");
         SetOptions(TeamBalancerOptions);
         var advisedSecurityGroup = Regex.Match(await FailsAsync("deploy", "Deploy"), @"(?<=the security group )[^\s,]+").Value;
 
-        new TeamsBalancer(Lab).Make(advisedSecurityGroup);
+        new ExternalBalancer(Lab).Create(advisedSecurityGroup);
         await MustAsync("deploy", "Deploy");
 
-        new TeamsBalancer(Lab).Make("sg-of-the-team");
+        new ExternalBalancer(Lab).Create("sg-of-the-team");
         await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(6));
         Assert.Contains(
             "tools reports Kibana's task as unhealthy (Request timed out)", await FailsAsync("nightly", "Smoke --write-probe false"));
@@ -109,24 +109,24 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Groups_ChangedByHand_OursComesBackAndTheirsStays()
     {
-        new TeamsBalancer(Lab).Make();
+        new ExternalBalancer(Lab).Create();
         await ChangeAddressAsync("none", "ours");
         using var aws = new AwsClients(Lab.Settings);
         await aws.Ecs.UpdateServiceAsync(new()
         {
             Cluster = Lab.ClusterName,
             Service = "kibana",
-            LoadBalancers = [new() { TargetGroupArn = TeamsBalancer.GroupArn, ContainerName = "kibana", ContainerPort = 5601 }],
+            LoadBalancers = [new() { TargetGroupArn = ExternalBalancer.GroupArn, ContainerName = "kibana", ContainerPort = 5601 }],
         });
         await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
         var smoke = await FailsAsync("nightly", "Smoke --write-probe false");
         Assert.Contains("Kibana's task is not registered in the target group quorum-test-kibana", smoke);
 
         await MustAsync("deploy", "Deploy");
-        Assert.Equal([TeamsBalancer.Name, "quorum-test-kibana"], await JoinedTargetGroupsAsync());
+        Assert.Equal([ExternalBalancer.Name, "quorum-test-kibana"], await JoinedTargetGroupsAsync());
 
         await ChangeAddressAsync("ours", "none");
-        Assert.Equal([TeamsBalancer.Name], await JoinedTargetGroupsAsync());
+        Assert.Equal([ExternalBalancer.Name], await JoinedTargetGroupsAsync());
     }
 
     [Fact]

@@ -213,13 +213,13 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
         void Check(Kind kind, bool isExpected, string? published)
         {
-            var ofKind = _credentials.FindAll(each => each.Login == login && each.Kind == kind);
-            var current = ofKind.SingleOrDefault(each => each.Generation == login.Generation && !each.IsRevoked);
+            var sameKind = _credentials.FindAll(each => each.Login == login && each.Kind == kind);
+            var current = sameKind.SingleOrDefault(each => each.Generation == login.Generation && !each.IsRevoked);
             Assert.True(isExpected == published is not null, $"step {_step}: SSM has {(isExpected ? "no" : "a")} {kind} of {login.Name}");
             if (published is null || published == current?.Header) return;
 
             Assert.True(current is null, $"step {_step}: the {kind} of {login.Name} was replaced without a cause");
-            Assert.DoesNotContain(ofKind, each => each.Header == published);
+            Assert.DoesNotContain(sameKind, each => each.Header == published);
             _credentials.Add(new(login, kind, published, login.Generation, _step));
         }
     }

@@ -17,7 +17,7 @@ internal sealed class GeneratedMove
     private readonly string _prefix;
     private readonly Random _random;
     private readonly OldClusterActivity _activity;
-    private readonly SameResponses _comparer;
+    private readonly ResponseComparer _comparer;
     private int _snapshotCount;
 
     public GeneratedMove(Lab lab, SourceCluster old, PlainClient newCluster, int seed)
@@ -102,10 +102,11 @@ internal sealed class GeneratedMove
     private async Task RequirePlanListsDifferencesAsync(LabRun plan, string part)
     {
         var indices = (await _comparer.IndicesAsync(_old.Client)).Where(index => IsInPart(part, index.Key)).ToList();
-        var closed = indices.Where(index => SameResponses.IsClosed(index.Value)).Select(index => index.Key);
+        var closed = indices.Where(index => ResponseComparer.IsClosed(index.Value)).Select(index => index.Key);
         List<string> notMovedNames = [.. _activity.Unmovable, .. closed];
-        var open = indices.Where(index => !SameResponses.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
-        if (open.Exists(settings => settings[SourceCluster.AmazonsSetting] is not null)) notMovedNames.Add(SourceCluster.AmazonsSetting);
+        var open = indices.Where(index => !ResponseComparer.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
+        if (open.Exists(settings => settings[SourceCluster.AmazonOnlySetting] is not null))
+            notMovedNames.Add(SourceCluster.AmazonOnlySetting);
         notMovedNames.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
 
         foreach (var (index, phrase) in _activity.Differences.Where(each => IsInPart(part, each.Index)))

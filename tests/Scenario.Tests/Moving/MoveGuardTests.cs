@@ -97,7 +97,7 @@ public sealed class MoveGuardTests : LabScenario
         await Lab.SendAsync("PUT", "/ours", """{"aliases":{"mine":{}}}""");
         await old.Client.SendAsync("PUT", "/shop-1", """{"settings":{"number_of_replicas":0},"aliases":{"shop":{}}}""");
         await old.Client.SendAsync(
-            "PUT", "/shop-2", $$$"""{"settings":{"number_of_replicas":3,"{{{SourceCluster.AmazonsSetting}}}":"all"}}""");
+            "PUT", "/shop-2", $$$"""{"settings":{"number_of_replicas":3,"{{{SourceCluster.AmazonOnlySetting}}}":"all"}}""");
         await old.SnapshotAsync("backups", "first");
         var first = await RoundAsync(
             "", succeeds: true, "shop-1 had no replica", "shop-2 are reduced to 2", "so it is removed from shop-2");

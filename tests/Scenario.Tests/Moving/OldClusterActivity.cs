@@ -91,7 +91,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
         // Not every old cluster has the modules that these settings need.
         if (OneIn(3)) await TrySetAsync(index, "index.lifecycle.name", $"{prefix}policy");
-        if (OneIn(3)) await TrySetAsync(index, SourceCluster.AmazonsSetting, SeriesAlias);
+        if (OneIn(3)) await TrySetAsync(index, SourceCluster.AmazonOnlySetting, SeriesAlias);
 
         _openIndices.Add(index);
         ChangedIndices.Add(index);

@@ -8,7 +8,7 @@ internal abstract class SourceCluster
     public const string Bucket = "old-backups";
 
     /// <summary>Amazon's rollover puts this setting on its indices. Elasticsearch does not know it.</summary>
-    public const string AmazonsSetting = "index.opendistro.index_state_management.rollover_alias";
+    public const string AmazonOnlySetting = "index.opendistro.index_state_management.rollover_alias";
 
     public abstract string Address { get; }
 

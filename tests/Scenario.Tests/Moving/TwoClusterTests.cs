@@ -71,7 +71,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
             if ((await _lab.MustAsync("Status")).Output.Contains("MoveIn", StringComparison.Ordinal))
                 Assert.True((await _lab.RunAsync(lastRound, _old.CredentialHooks)).Succeeded, _lab.Transcript);
 
-            await new SameResponses(OldClient, newCluster, prefix).RequireAsync(_ => true);
+            await new ResponseComparer(OldClient, newCluster, prefix).RequireAsync(_ => true);
             foreach (var cluster in new[] { OldClient, newCluster }) await cluster.SendAsync("DELETE", $"/{prefix}changed,{prefix}kept");
         }
 
@@ -184,7 +184,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Fact]
     public async Task Move_ThatAnEarlierReleaseBegan_Continues()
     {
-        await OldClient.SendAsync("PUT", "/shop", $$"""{ "settings": { "{{SourceCluster.AmazonsSetting}}": "all" } }""");
+        await OldClient.SendAsync("PUT", "/shop", $$"""{ "settings": { "{{SourceCluster.AmazonOnlySetting}}": "all" } }""");
         await RoundAsync();
         var settings = (await _lab.GetAsync("/shop/_settings?flat_settings=true"))["shop"]!["settings"]!;
         var legacyMark = string.Join('_', $"{settings[MoveMark.Setting]}".Split('_')[..4]);
@@ -204,7 +204,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
     {
         await OldClient.SendAsync("PUT", $"/{prefix}changed", $$"""
             {
-              "settings": { "{{SourceCluster.AmazonsSetting}}": "all", "index.lifecycle.name": "days" },
+              "settings": { "{{SourceCluster.AmazonOnlySetting}}": "all", "index.lifecycle.name": "days" },
               "aliases": { "{{prefix}}all": {} }
             }
             """);

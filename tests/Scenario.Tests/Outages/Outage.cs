@@ -5,13 +5,13 @@ namespace Quorum.Scenarios.Outages;
 internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> Begin, Action<AffectedSlot> End)
 {
     /// <summary>More memory than a task gets on the lab's instance type, but less than it gets on the next larger type.</summary>
-    private const int NeededMiB = 10_000;
+    private const int OversizedMemoryMiB = 10_000;
 
     public static IReadOnlyList<Outage> All { get; } =
     [
         WithTerminatedInstance("no-capacity", "no-instance",
-            slot => slot.Faults.WithoutCapacity.Add((slot.Instance.Zone, slot.Instance.Type)),
-            slot => slot.Faults.WithoutCapacity.Clear()),
+            slot => slot.Faults.CapacityShortages.Add((slot.Instance.Zone, slot.Instance.Type)),
+            slot => slot.Faults.CapacityShortages.Clear()),
         WithTerminatedInstance("zone-gone", "no-instance",
             slot => slot.Inventory.ClosedZones.Add(slot.Instance.Zone),
             slot => slot.Inventory.ClosedZones.Clear()) with
@@ -43,7 +43,7 @@ internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> 
         BootFailure("route-53", _ => _ => "Route 53 does not take the name") with { IsAlwaysTemporary = true },
         new("silent-agent", "agent-silent", slot => slot.SetAgentConnected(false), slot => slot.SetAgentConnected(true)),
         WithKilledNode("out-of-memory", "out-of-memory",
-            slot => slot.Faults.NeededMemory[slot.Name] = NeededMiB,
+            slot => slot.Faults.NeededMemory[slot.Name] = OversizedMemoryMiB,
             slot => slot.Faults.NeededMemory.Clear()) with
         {
             MayBeCausedByCommit = true,

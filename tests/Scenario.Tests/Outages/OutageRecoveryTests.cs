@@ -119,7 +119,7 @@ public sealed class OutageRecoveryTests : LabScenario
     public async Task Deploy_WhileEbsRefusesOneEnlargement_AppliesAllElseAndTriesAgainLater()
     {
         var slot = new AffectedSlot(Lab, "es-b1");
-        slot.Faults.BeingModified.Add(slot.Volume.Id);
+        slot.Faults.ModifyingVolumes.Add(slot.Volume.Id);
         Lab.Set("VolumeSize", "40");
         Lab.Set("SlotsPerZone", "2");
 
@@ -127,7 +127,7 @@ public sealed class OutageRecoveryTests : LabScenario
 
         Assert.Contains("EBS refuses to change es-b1-data now", deployment.Output);
         Assert.Equal([20, 40, 40, 40, 40, 40], slot.Inventory.Volumes.Select(volume => volume.SizeGiB).Order());
-        slot.Faults.BeingModified.Clear();
+        slot.Faults.ModifyingVolumes.Clear();
         await Lab.MustAsync("ProvisionInfra");
         Assert.All(slot.Inventory.Volumes, volume => Assert.Equal(40, volume.SizeGiB));
     }

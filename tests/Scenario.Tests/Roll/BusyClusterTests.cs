@@ -179,12 +179,12 @@ public sealed class BusyClusterTests : LabScenario
         await TryRelocateAsync(client);
 
         var workTask = work();
-        var (moves, isLimited, isMoving) = (0, true, true);
+        var (moves, isSnapshotThrottled, isMoving) = (0, true, true);
         while (!workTask.IsCompleted)
         {
             if (isMoving) isMoving = !await TryLiftRecoveryLimitAsync(client);
             if (isMoving && await TryRelocateAsync(client)) moves++;
-            if (isLimited) isLimited = !await TryLiftSnapshotLimitAsync(snapshot, client);
+            if (isSnapshotThrottled) isSnapshotThrottled = !await TryLiftSnapshotLimitAsync(snapshot, client);
             await Lab.PauseAsync();
         }
 

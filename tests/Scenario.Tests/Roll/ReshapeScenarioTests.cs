@@ -48,7 +48,7 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Lab
         });
 
         output.WriteLine($"{plan.Roll}killed at: {string.Join("; ", run.KilledAt)}\n{clientReport}");
-        Assert.True(clientReport.IsUnharmed(masterChanges), $"{clientReport}");
+        Assert.True(clientReport.ShowsNoDisruption(masterChanges), $"{clientReport}");
         var steps = PlannedStep.Matches(plan.Roll).Select(step => step.Value.Replace("start", "create the services of")).ToList();
         Assert.StartsWith(run.KilledAt[0], steps[0], StringComparison.Ordinal);
         Assert.All(steps, step => Assert.Contains(step, run.Output, StringComparison.Ordinal));

@@ -34,7 +34,7 @@ public sealed class ReshapeTests : LabScenario
         foreach (var change in (Func<Task>[])[AddMastersAsync, RemoveMastersAsync])
         {
             var clientReport = await clients.ObserveDuringAsync(change);
-            Assert.True(clientReport.IsUnharmed(handovers: 1), $"{clientReport}");
+            Assert.True(clientReport.ShowsNoDisruption(handovers: 1), $"{clientReport}");
         }
         await GrowInstancesAsync();
     }
@@ -79,7 +79,7 @@ public sealed class ReshapeTests : LabScenario
         var nodes = await (await lab.ClientAsync()).NodesAsync(lab.Cancellation);
         Assert.Equal(masters, nodes.Where(node => node.MasterEligible).Select(node => node.Name));
         Assert.Equal(DataSlots.Union(masters).Count(), nodes.Count);
-        Assert.True(clientReport.IsUnharmed(masterChanges), $"{clientReport}");
+        Assert.True(clientReport.ShowsNoDisruption(masterChanges), $"{clientReport}");
         return $"{run.KilledAt.Count} kills, {clientReport}";
     }
 

@@ -15,7 +15,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Fact]
     public async Task Volume_RestoredWhileTheOthersHaveEveryShard_IsAdoptedWithoutConfirmation()
     {
-        var restored = new VolumeByHand(Lab, "es-a1").Restore(Lab.Clock.Now.AddDays(-1));
+        var restored = new ManualVolumeChanges(Lab, "es-a1").Restore(Lab.Clock.Now.AddDays(-1));
 
         Assert.Contains($"es-a1-data: adopted ({restored})", await RunInWorkflowAsync("Deploy"));
         Assert.Contains("3 volumes, encrypted", await RunInWorkflowAsync("Verify"));
@@ -24,7 +24,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Fact]
     public async Task Volumes_UnsuitableOrDuplicate_AreReportedAndNoneIsCreated()
     {
-        var (first, second) = (new VolumeByHand(Lab, "es-a1"), new VolumeByHand(Lab, "es-b1"));
+        var (first, second) = (new ManualVolumeChanges(Lab, "es-a1"), new ManualVolumeChanges(Lab, "es-b1"));
         var duplicateIds = $"{first.Restore(Lab.Clock.Now)} and {first.Copy()}";
         var wrongZoneId = second.Copy(zone: $"{Lab.Settings.Region}c");
         second.Delete();
@@ -42,7 +42,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [InlineData("a", false)]
     public async Task Volume_RestoredInTheWrongZoneOrUnencrypted_GetsTheCommandThatRestoresIt(string zone, bool isEncrypted)
     {
-        var volume = new VolumeByHand(Lab, "es-a1");
+        var volume = new ManualVolumeChanges(Lab, "es-a1");
         volume.Copy(Lab.Settings.Region + zone);
         Inventory.Volumes[^1] = Inventory.Volumes[^1] with { Encrypted = isEncrypted, Origin = new("snap-1", Lab.Clock.Now) };
         volume.Delete();
@@ -57,7 +57,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SecondVolume_WhileOursIsAttached_IsNamedAndStopsOnlyThatSlotsNewInstance()
     {
-        var second = new VolumeByHand(Lab, "es-a1").Copy();
+        var second = new ManualVolumeChanges(Lab, "es-a1").Copy();
         Inventory.Volumes[^1] = Inventory.Volumes[^1] with { SizeGiB = 500 };
         var tasks = await Lab.TasksAsync();
         var warning = $"the tags of slot es-a1 are on {second} as well as on";
@@ -82,7 +82,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Fact]
     public async Task SecondVolume_OfTheSlotOfADrill_KeepsItsInstance()
     {
-        foreach (var slot in Lab.Settings.Infra.Slots) new VolumeByHand(Lab, slot.Name).Copy();
+        foreach (var slot in Lab.Settings.Infra.Slots) new ManualVolumeChanges(Lab, slot.Name).Copy();
         var tasks = await Lab.TasksAsync();
 
         Assert.Contains("No instance was replaced", (await Lab.RunAsync("Drill --drill-kind instance")).Output);
@@ -92,7 +92,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Fact]
     public async Task SecondVolume_WhileNeitherIsAttached_IsNamedAndStopsNoUpdate()
     {
-        var second = new VolumeByHand(Lab, "es-a1").Copy();
+        var second = new ManualVolumeChanges(Lab, "es-a1").Copy();
         await Lab.SetZonesAvailableAsync(isAvailable: false, "a");
         Lab.World.Do(() => GroupInstances.Terminate(Lab.World, Inventory, Inventory.InstanceOf("es-a1")!));
 
@@ -113,7 +113,7 @@ public sealed class ChangedAccountTests : CompanyScenario
         var run = await Lab.MustAsync(PrintedAdvice.First(refused.Output)!.Commands[0]);
 
         Assert.Contains("lacked the DNS records of es-a1, es-b1, es-c1", run.Output);
-        Assert.Equal(3, Inventory.NamedSlotsOf(Inventory.Sites[0]).Count());
+        Assert.Equal(3, Inventory.SlotsWithDns(Inventory.Sites[0]).Count());
         Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra"));
     }
 
@@ -128,14 +128,14 @@ public sealed class ChangedAccountTests : CompanyScenario
         await runner.RunAsync(() => RunInWorkflowAsync("RefreshInstances --slot-to-refresh es-a1"));
 
         Assert.Contains(runner.Writes.TakeWhile(write => !write.StopsANode), write => write.Name.Contains("rrset"));
-        Assert.Equal(3, Inventory.NamedSlotsOf(Inventory.Sites[0]).Count());
+        Assert.Equal(3, Inventory.SlotsWithDns(Inventory.Sites[0]).Count());
     }
 
     [Fact]
     public async Task VolumeAndBucket_DeletedByHand_AreReportedAsLostAndTheSlotRecovers()
     {
         await Lab.CreateIndexAsync("kept");
-        new VolumeByHand(Lab, "es-a1").Delete();
+        new ManualVolumeChanges(Lab, "es-a1").Delete();
         await Lab.Clock.Delay(TimeSpan.FromMinutes(10), Lab.Cancellation);
         Lab.World.Do(() => Lab.World.Get<Provider>().Remove(LiveResource("snapshot-bucket")));
 

@@ -68,8 +68,9 @@ internal sealed partial class StackCase
             if (run.Succeeded) return;
 
             Require(attempt < MaxAttempts, $"the printed commands do not help: {run.Output}");
-            var surplus = Regex.Matches(run.Output, @"(?<=delete-volume --volume-id |the account also has )vol-\w+").Select(id => id.Value);
-            var volumes = Account.Graph.Resources.IntersectBy(surplus, resource => resource.Id).ToList();
+            var surplusVolumeIds = Regex.Matches(run.Output, @"(?<=delete-volume --volume-id |the account also has )vol-\w+")
+                .Select(id => id.Value);
+            var volumes = Account.Graph.Resources.IntersectBy(surplusVolumeIds, resource => resource.Id).ToList();
             lab.World.Do(() => volumes.ForEach(Provider.Delete));
             if (volumes is []) arguments = PrintedAdvice.AllCommands(run.Output).LastOrDefault(HasForgetOption) ?? arguments;
         }

@@ -123,7 +123,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     {
         await lab.RestoreAsync(_stateAfterChange!);
         var resource = Account.Graph.Resources.Single(each => each.Name == name);
-        if (resource.Type == ResourceTypes.Volume) new VolumeByHand(lab, resource.Slot).Delete();
+        if (resource.Type == ResourceTypes.Volume) new ManualVolumeChanges(lab, resource.Slot).Delete();
         else lab.World.Do(() => lab.World.Get<Provider>().Remove(resource));
 
         var planned = await lab.MustAsync("ProvisionInfra --dry-run");

@@ -253,7 +253,7 @@ public sealed class EmbeddedStackFailureTests : StackFailureScenarios
         await BeginAsync();
         await Lab.MustAsync(Provision);
         var before = await NamesAsync();
-        var restored = new VolumeByHand(Lab, "es-a1").Restore(takenAt: new(2026, 3, 4, 5, 6, 0, TimeSpan.Zero));
+        var restored = new ManualVolumeChanges(Lab, "es-a1").Restore(takenAt: new(2026, 3, 4, 5, 6, 0, TimeSpan.Zero));
 
         var snapshot = Lab.World.Get<Inventory>().Volumes.Single(volume => volume.Id == restored).Origin!.Id;
         await FailsAsync($"{Provision} --dry-run", $"es-a1: {restored} was restored from {snapshot}, taken at 2026-03-04 05:06 UTC");

@@ -13,16 +13,16 @@ public sealed class TargetGroupTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Balancer_SwitchedOnAndOff_IsDetachedAndTheTeamsTargetGroupStays()
     {
-        new TeamsBalancer(Lab).Make();
-        Attach("es-a1", TeamsBalancer.GroupArn);
+        new ExternalBalancer(Lab).Create();
+        Attach("es-a1", ExternalBalancer.GroupArn);
 
         Assert.DoesNotContain("will repair", (await ProvisionAsync(loadBalancer: "true")).Output);
         var quorumTargetGroup = Assert.Single(TargetGroupsOf("es-b1"));
-        Assert.Equal([quorumTargetGroup, TeamsBalancer.GroupArn], TargetGroupsOf("es-a1"));
+        Assert.Equal([quorumTargetGroup, ExternalBalancer.GroupArn], TargetGroupsOf("es-a1"));
 
         await ProvisionAsync(loadBalancer: "false");
         Assert.Empty(TargetGroupsOf("es-b1"));
-        Assert.Equal([TeamsBalancer.GroupArn], TargetGroupsOf("es-a1"));
+        Assert.Equal([ExternalBalancer.GroupArn], TargetGroupsOf("es-a1"));
         Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra --dry-run"));
     }
 
@@ -46,7 +46,7 @@ public sealed class TargetGroupTests : CompanyScenario
     public async Task TargetGroup_ThatAnOlderReleaseDeletedAndLeftAttached_IsDetachedAndTheSlotReturns()
     {
         await ProvisionAsync(loadBalancer: "false");
-        Attach("es-b1", TeamsBalancer.GroupArn.Replace(TeamsBalancer.Name, $"{Lab.ClusterName}-es"));
+        Attach("es-b1", ExternalBalancer.GroupArn.Replace(ExternalBalancer.Name, $"{Lab.ClusterName}-es"));
         new AffectedSlot(Lab, "es-b1").Apply(slot => slot.TerminateInstance());
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Assert.Matches("(?s)target groups not found.*→ [^\n]*ProvisionInfra", await RunInWorkflowAsync("Status"));

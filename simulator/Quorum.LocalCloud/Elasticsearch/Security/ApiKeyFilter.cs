@@ -11,7 +11,7 @@ internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Usernam
 
     public bool IsOfAll => Ids is null && Name is null && Username is null && !Owner;
 
-    public static ApiKeyFilter Of(RestCall call) => call.Method == "GET" ? OfQuery(call) : OfBody(call);
+    public static ApiKeyFilter Of(RestCall call) => call.Method == "GET" ? FromQuery(call) : FromBody(call);
 
     /// <summary>Returns whether the request selects only the caller's own API keys, and the caller is permitted to access them.</summary>
     public static bool IsSelfService(Caller caller, string action, RestCall call)
@@ -27,7 +27,7 @@ internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Usernam
     }
 
     /// <exception cref="RestError">The request combines filters that are mutually exclusive.</exception>
-    public List<StoredApiKey> From(IEnumerable<StoredApiKey> keys, Caller caller)
+    public List<StoredApiKey> Apply(IEnumerable<StoredApiKey> keys, Caller caller)
     {
         if (Username is not null && (Ids is not null || Name is not null))
             throw RestError.Invalid("username or realm name must not be specified when the api key id or api key name is specified");
@@ -42,13 +42,13 @@ internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Usernam
     private bool HasName(StoredApiKey key) =>
         Name is null || key.Name == Name || (Name.EndsWith('*') && key.Name.StartsWith(Name[..^1], StringComparison.Ordinal));
 
-    private static ApiKeyFilter OfQuery(RestCall call)
+    private static ApiKeyFilter FromQuery(RestCall call)
     {
         var id = call.Query("id");
         return new(id is null ? null : [id], call.Query("name"), call.Query("username"), call.Flag("owner"));
     }
 
-    private static ApiKeyFilter OfBody(RestCall call)
+    private static ApiKeyFilter FromBody(RestCall call)
     {
         if (string.IsNullOrWhiteSpace(call.Body)) throw new RestError(400, "parse_exception", "request body is required");
 

@@ -9,9 +9,9 @@ internal static class ReservedRoles
     private static readonly string[] ReadPrivileges = ["read", "view_index_metadata"];
 
     /// <summary>Read access to all indices except ILM history indices and indices whose names start with a dot.</summary>
-    private static readonly StoredIndexRights ReadsOrdinaryIndices = new(["/~(([.]|ilm-history-).*)/"], ReadPrivileges, false);
+    private static readonly StoredIndexRights OrdinaryIndexRights = new(["/~(([.]|ilm-history-).*)/"], ReadPrivileges, false);
 
-    private static readonly StoredIndexRights ReadsSolutionIndices =
+    private static readonly StoredIndexRights SolutionIndexRights =
         new([".alerts*", ".items-*", ".lists-*", ".profiling-*", ".siem-signals*", ".slo-observability.*"], ReadPrivileges, false);
 
     private static readonly Dictionary<string, StoredRole> ModelledRoles = new()
@@ -21,7 +21,7 @@ internal static class ReservedRoles
         {
             RunAs = ["*"],
         },
-        ["viewer"] = new([], [ReadsOrdinaryIndices, ReadsSolutionIndices]),
+        ["viewer"] = new([], [OrdinaryIndexRights, SolutionIndexRights]),
         ["remote_monitoring_collector"] = new(["monitor"], [new(["*"], ["monitor"], true), new([".kibana*"], ["read"], true)]),
         ["ingest_admin"] = new(["manage_index_templates", "manage_pipeline"], []),
         ["snapshot_user"] = new(["create_snapshot"], [new(["*"], ["view_index_metadata"], true)]),

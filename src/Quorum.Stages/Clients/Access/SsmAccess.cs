@@ -123,10 +123,10 @@ public sealed class SsmAccess : HttpMessageHandler
                 HttpRequestError.ConfigurationLimitExceeded, $"the response is larger than {_options.MaxAnswerBytes} bytes");
         var (text, size) = (new StringBuilder(first.Piece), first.Piece.Length);
         if (size == 0) throw DamagedResponseError(null);
-        var chunkOffsets = Enumerable.Range(1, (first.TotalCharacters - 1) / size).Select(piece => piece * size);
+        var chunkOffsets = Enumerable.Range(1, (first.TotalCharacters - 1) / size).Select(chunk => chunk * size);
         foreach (var batch in chunkOffsets.Chunk(_options.Concurrency))
-            foreach (var piece in await Task.WhenAll(batch.Select(ReadChunkAsync)))
-                text.Append(piece);
+            foreach (var chunk in await Task.WhenAll(batch.Select(ReadChunkAsync)))
+                text.Append(chunk);
         return text.Length == first.TotalCharacters ? (first, Unpack(text.ToString())) : throw DamagedResponseError(null);
 
         async Task<string> ReadChunkAsync(int from)

@@ -27,7 +27,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         Activity is { HasFailed: true, Text: var text } && text.Contains("target groups not found", StringComparison.Ordinal);
 
     /// <summary>True if no instance is launching, because the group is missing or its last activity failed.</summary>
-    public bool IsRefused => LacksGroup || Activity is { HasFailed: true };
+    public bool CannotLaunch => LacksGroup || Activity is { HasFailed: true };
 
     /// <summary>The action that the user must take. Null if the group may recover by itself, or if the cause is not recognised.</summary>
     public string? RecoveryAdvice => Activity?.Text switch

@@ -64,8 +64,8 @@ public sealed record ClusterSettings(
     {
         if (Explicit(name) is { } value) return value;
 
-        var isOfAnotherNode = Node is not null && Nodes.Any(node => node.Settings.ContainsKey(name));
-        return isOfAnotherNode ? null : Defaults.GetValueOrDefault(name);
+        var isSetOnOtherNode = Node is not null && Nodes.Any(node => node.Settings.ContainsKey(name));
+        return isSetOnOtherNode ? null : Defaults.GetValueOrDefault(name);
     }
 
     /// <summary>Returns the settings as one node applies them. The elected master's decide where shards go.</summary>

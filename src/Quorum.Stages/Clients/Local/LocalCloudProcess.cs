@@ -61,9 +61,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     public static async Task<QuorumSettings> OnFreePortAsync(QuorumSettings settings, IClock clock, CancellationToken cancellation)
     {
         var ports = new LocalPorts(settings);
-        var own = new LocalCloudProcess(Locate(settings with { LocalPort = ports.PreferredPort }), clock);
-        if (own._folder.IsLocked() || await own.FindAsync(cancellation) is not null) return settings with { LocalPort = own.Port };
-        own._folder.RequireWritable();
+        var cloud = new LocalCloudProcess(Locate(settings with { LocalPort = ports.PreferredPort }), clock);
+        if (cloud._folder.IsLocked() || await cloud.FindAsync(cancellation) is not null) return settings with { LocalPort = cloud.Port };
+        cloud._folder.RequireWritable();
         var free = ports.FirstFree();
         ports.Remember(free);
         return settings with { LocalPort = free };
@@ -97,7 +97,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     /// <exception cref="StageException">The program is not built, has exited, or did not respond in time.</exception>
     public async Task<(LocalCloudHealth Health, bool Started)> EnsureStartedAsync(string programFile, CancellationToken cancellation)
     {
-        var running = await FindSettledAsync(cancellation);
+        var running = await AwaitHealthOrExitAsync(cancellation);
         if (running is not null && !IsOutdated(running, programFile)) return (running, false);
         _folder.RequireWritable();
         if (!File.Exists(programFile))
@@ -207,7 +207,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
     // If the embedded AWS has locked its state folder but does not respond, it is starting or shutting down. Wait until it responds or
     // exits.
-    private async Task<LocalCloudHealth?> FindSettledAsync(CancellationToken cancellation)
+    private async Task<LocalCloudHealth?> AwaitHealthOrExitAsync(CancellationToken cancellation)
     {
         LocalCloudHealth? running = null;
         await new Wait("the embedded AWS to respond or exit", StopLimit, Backoff, clock).UntilAsync(

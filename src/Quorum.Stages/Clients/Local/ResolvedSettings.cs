@@ -30,6 +30,6 @@ internal static class ResolvedSettings
         }
 
         var baseImage = string.IsNullOrEmpty(health.BaseImage) ? given.BaseImage : health.BaseImage;
-        return given.OnEngineOf(health.Platform) with { LocalRuntime = health.Runtime, BaseImage = baseImage };
+        return given.WithEnginePlatform(health.Platform) with { LocalRuntime = health.Runtime, BaseImage = baseImage };
     }
 }

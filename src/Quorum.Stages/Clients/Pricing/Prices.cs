@@ -22,14 +22,14 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
     /// Returns the prices of the products. If the Price List cannot be read, it falls back to Quorum's built-in table, and
     /// <see cref="Source"/> includes the reason.
     /// </summary>
-    /// <param name="whyNotQuery">A reason not to call AWS. Cached prices are still used.</param>
+    /// <param name="whyNoLivePrices">A reason not to call AWS. Cached prices are still used.</param>
     /// <param name="handlerOverride">A handler that replaces request signing and the network.</param>
     public static async Task<Prices> ForAsync(
         QuorumSettings settings,
         IClock clock,
         IReadOnlyCollection<Product> products,
         CancellationToken cancellation,
-        string? whyNotQuery = null,
+        string? whyNoLivePrices = null,
         HttpMessageHandler? handlerOverride = null)
     {
         using var priceList = PriceList.Open(settings, handlerOverride);
@@ -45,7 +45,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         var missing = products.Where(product => !knownPrices.ContainsKey(product.CacheKey)).Distinct().ToList();
         if (missing.Count > 0)
         {
-            var reason = whyNotQuery ?? await FetchAsync();
+            var reason = whyNoLivePrices ?? await FetchAsync();
             if (reason is not null) return FromTable(settings.Region, reason);
         }
 

@@ -39,12 +39,12 @@ internal sealed class DeploymentRecords(RecordStore records)
     }
 
     /// <param name="commit">The last deployed commit, which is all that releases before 1.3.0 read.</param>
-    public async Task WriteAsync(StoredRecords present, DeploymentRecord next, string? commit, CancellationToken cancellation)
+    public async Task WriteAsync(StoredRecords current, DeploymentRecord next, string? commit, CancellationToken cancellation)
     {
-        var pointer = await _history.WriteAsync(StoredHistory.Of(next, present.Writes + 1), present.Legacy.History, cancellation);
-        var legacy = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = present.Legacy.Mirrored };
-        var isNewCommit = commit is not null && commit != present.Commit;
-        if (isNewCommit) legacy = legacy with { Mirrored = [ShortHash.Of(present.Commit ?? ""), ShortHash.Of(commit!)] };
+        var pointer = await _history.WriteAsync(StoredHistory.Of(next, current.Writes + 1), current.Legacy.History, cancellation);
+        var legacy = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = current.Legacy.Mirrored };
+        var isNewCommit = commit is not null && commit != current.Commit;
+        if (isNewCommit) legacy = legacy with { Mirrored = [ShortHash.Of(current.Commit ?? ""), ShortHash.Of(commit!)] };
 
         await records.WriteAsync(RecordName.Deployed, HistoryStore.TextOf(legacy), cancellation);
         if (isNewCommit) await records.WriteAsync(RecordName.DeployedCommit, commit!, cancellation);

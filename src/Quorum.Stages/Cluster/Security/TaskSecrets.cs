@@ -53,12 +53,12 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
     }
 
     /// <summary>Returns whether a variable holds a certificate or its key.</summary>
-    internal static bool IsOfACertificate(string variable) =>
+    internal static bool IsCertOrKey(string variable) =>
         variable.StartsWith("QUORUM_TLS_", StringComparison.Ordinal)
         || variable.StartsWith("QUORUM_HTTPS_", StringComparison.Ordinal);
 
     /// <summary>Returns whether a certificate rotation points this variable to a different SSM parameter.</summary>
-    internal static bool IsRotated(string variable) => IsOfACertificate(variable) || RescueVariables.Contains(variable);
+    internal static bool IsRotated(string variable) => IsCertOrKey(variable) || RescueVariables.Contains(variable);
 
     /// <summary>Returns the team's secure setting that a variable holds, or null for any other variable.</summary>
     internal static string? SettingIn(string variable)

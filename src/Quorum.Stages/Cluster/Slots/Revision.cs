@@ -39,7 +39,7 @@ internal sealed class Revision(TaskDefinition definition)
     public bool HasCertificates(TaskSecrets secrets, string slot)
     {
         var present = (Container.Secrets ?? []).Select(secret => (secret.Name, secret.ValueFrom));
-        var wanted = secrets.For(slot).Where(secret => TaskSecrets.IsOfACertificate(secret.Key));
+        var wanted = secrets.For(slot).Where(secret => TaskSecrets.IsCertOrKey(secret.Key));
         return Variable(TrustVariable) == secrets.Tls?.TrustLabel && wanted.All(secret => present.Contains((secret.Key, secret.Value)));
     }
 
@@ -111,7 +111,7 @@ internal sealed class Revision(TaskDefinition definition)
         return copy;
     }
 
-    public Revision WithCertificates(TaskSecrets secrets, string slot) => WithParameters(secrets.For(slot), TaskSecrets.IsOfACertificate);
+    public Revision WithCertificates(TaskSecrets secrets, string slot) => WithParameters(secrets.For(slot), TaskSecrets.IsCertOrKey);
 
     /// <summary>
     /// Returns this task definition with the given secure settings in place of the team's current ones. The secure settings that Quorum

@@ -68,8 +68,8 @@ internal static class DeclarationsHistory
 
             // Earlier releases also masked the placeholders and switches under a secret's name.
             return wasMasked
-                && current.DisplayValue(path) is { } shown
-                && (shown == InputProblem.Secret || SecretPatterns.IsHarmless(shown));
+                && current.DisplayValue(path) is { } displayValue
+                && (displayValue == InputProblem.Secret || SecretPatterns.IsHarmless(displayValue));
         }
     }
 

@@ -74,7 +74,7 @@ internal static class LoginProbe
         };
         try
         {
-            var client = cluster.Connections.Client(login, [node], ClusterConnections.Route.Own);
+            var client = cluster.Connections.Client(login, [node], ClusterConnections.Route.Dedicated);
             await client.AuthenticateAsync(cancellation);
             return null;
         }

@@ -124,10 +124,10 @@ internal sealed partial class Cron(string text)
             var day = start.AddDays(daysAhead);
             if (!months.Contains(day.Month) || years?.Contains(day.Year) == false) continue;
 
-            var runs = specialDay.Success
+            var isRunDay = specialDay.Success
                 ? MatchesSpecialDay(specialDay, day)
                 : days.Contains(day.Day) && weekdays.Contains(WeekdayOf(day));
-            if (runs) yield return day;
+            if (isRunDay) yield return day;
         }
     }
 

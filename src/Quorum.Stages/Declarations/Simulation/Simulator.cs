@@ -88,7 +88,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
             await client.SimulateAsync(kind.Api, request, cancellation);
             return null;
         }
-        catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))
+        catch (ElasticsearchException error) when (NodeErrors.IsRefusal(error))
         {
             return error.Cause ?? error.Reason;
         }

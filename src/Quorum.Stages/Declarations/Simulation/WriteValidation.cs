@@ -94,7 +94,7 @@ internal sealed class WriteValidation(ElasticsearchClient deployClient, Elastics
             await client.PutOrDeleteDefinitionAsync(path, body, cancellation);
             return null;
         }
-        catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))
+        catch (ElasticsearchException error) when (NodeErrors.IsRefusal(error))
         {
             return error.Cause is null ? error.Reason : $"{error.Reason}: {error.Cause}";
         }

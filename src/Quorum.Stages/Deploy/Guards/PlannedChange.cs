@@ -112,10 +112,10 @@ internal sealed class PlannedChange(
             join next in settings.Infra.Slots on current.Name equals next.Name
             where RoleChanges.Differ(Roles.Parse(current.Roles), Roles.Parse(next.Roles))
             select current.Name;
-        var reshaped = Words.List(before.LeavingSlots.Concat(slotsWithNewRoles));
-        if (reshaped == "" || before.RunningVersion is not [var running] || running == settings.ElasticsearchVersion) return null;
+        var reshapedSlots = Words.List(before.LeavingSlots.Concat(slotsWithNewRoles));
+        if (reshapedSlots == "" || before.RunningVersion is not [var running] || running == settings.ElasticsearchVersion) return null;
 
-        var finding = Refusals.UpgradeDuringReshaping(running, settings.ElasticsearchVersion, reshaped);
+        var finding = Refusals.UpgradeDuringReshaping(running, settings.ElasticsearchVersion, reshapedSlots);
         return ShapeChange.Refusal(ShapeChange.RefusalMessage, [finding]);
     }
 

@@ -45,7 +45,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var runningVersions = await NullOnFailureAsync(context.VersionCheck.RunningAsync(cancellation));
         var declared = await guarded.ReadDeclaredPlanAsync();
         var definitionRemovals = declared.HasChanges && roll.Cluster is not null
-            ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
+            ? await new Removals(context).FindInDefinitionsAsync(roll.Cluster, cancellation)
             : null;
         var next = await NextDeployment.ReadAsync(context, tag, cancellation);
         var expiries = await PlannedExpiries.ReadAsync(context, roll.Cluster, cancellation);
@@ -66,7 +66,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
             ChangesDefinitions = declared.HasChanges,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
-            Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. definitionRemovals ?? []],
+            Removals = [.. Removals.FindInStack(state.Graph, context.Settings.Infra), .. definitionRemovals ?? []],
             RollbackNote = await guard.DescribeRevertAsync(cancellation),
             OtherEffects = [.. expiries.Effects(changesDeclarations: declared.HasChanges)],
             Differences = [.. next.Changes().Union(RestartCause.Of(next))],
@@ -98,7 +98,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(settingsWithLeaving, stack), cancellation);
         if (present is not null && settingsWithLeaving.Infra.Kept.Leaving.Length > 0)
             infra = infra with { BilledGraph = await ResourcesAfterDrainAsync(present) };
-        return await checkout.WithPricesAsync(infra, whyNotQuery: null, cancellation);
+        return await checkout.WithPricesAsync(infra, whyNoLivePrices: null, cancellation);
     }
 
     /// <summary>

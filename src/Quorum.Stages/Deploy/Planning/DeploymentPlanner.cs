@@ -41,7 +41,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Refusal = refusal,
             AdministratorSteps = _checkout.AdministratorWarning(facts.Stack?.Steps ?? []),
             Warnings = [.. revertWarnings, .. warnings, .. profileWarnings, .. unusedOverrideWarnings],
-            Notes = [.. _checkout.ImageWarnings, .. facts.Infra.BrokenPolicies, .. facts.Notes],
+            Notes = [.. _checkout.ImageWarnings, .. facts.Infra.PolicyWarnings, .. facts.Notes],
             ComparisonNote = facts.ComparisonNote,
             Differences = facts.Differences,
         };
@@ -52,7 +52,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         if (EarlierResult.OfPlan(Settings.Root, since) is { } earlier)
         {
             var before = new EarlierCluster(Settings, await UnmaskedAsync(earlier, cancellation));
-            return before.IsOfAnotherCluster
+            return before.IsDifferentCluster
                 ? await PlanWithoutComparisonAsync(
                     "the file passed to --since describes a different cluster than your profile. "
                         + "The profile's cluster is therefore shown as new, and the other cluster is not affected", cancellation)
@@ -83,14 +83,14 @@ internal sealed class DeploymentPlanner(StageContext context)
 
         List<PlanEffect> nodeEffects =
         [
-            .. PlanEffect.OfVersion(facts.Versions, Settings.ElasticsearchVersion),
-            .. PlanEffect.OfSlots(facts.Slots, Settings.Infra.Slots, facts.Restarts),
+            .. PlanEffect.ForVersion(facts.Versions, Settings.ElasticsearchVersion),
+            .. PlanEffect.ForSlots(facts.Slots, Settings.Infra.Slots, facts.Restarts),
         ];
 
         // If the plan already lists changes to the nodes, omit the resulting changes to the stack's outputs.
         var stackEffects = facts.Stack is null
             ? [new("change the infrastructure")]
-            : PlanEffect.OfStack(facts.Stack.Steps, facts.ChangesOutputs && nodeEffects is []);
+            : PlanEffect.ForStack(facts.Stack.Steps, facts.ChangesOutputs && nodeEffects is []);
         List<PlanEffect> effects =
         [
             .. nodeEffects,
@@ -103,7 +103,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         ];
         if (effects is []) return [];
 
-        return [.. PlanEffect.OfRemovals(facts.Removals), .. PlanEffect.If(facts.RollbackNote is not null, "revert commits"), .. effects];
+        return [.. PlanEffect.ForRemovals(facts.Removals), .. PlanEffect.If(facts.RollbackNote is not null, "revert commits"), .. effects];
     }
 
     /// <summary>Creates a plan when there is nothing to compare with. The plan still shows the resources and their cost.</summary>

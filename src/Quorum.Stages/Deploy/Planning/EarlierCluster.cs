@@ -18,7 +18,7 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
     public StackIdentity Identity { get; } = new(settings);
 
     /// <summary>Whether the checkout and the earlier plan describe two separate clusters, each with its own Pulumi stack.</summary>
-    public bool IsOfAnotherCluster => !Identity.BelongsTo(Owner) && !StateLocation.MayEqual(Identity.StateLocation);
+    public bool IsDifferentCluster => !Identity.BelongsTo(Owner) && !StateLocation.MayEqual(Identity.StateLocation);
 
     public InfraOutputs? Outputs =>
         field ??= Graph.Outputs.ValueKind == JsonValueKind.Object ? StackSlots.Of(Graph) : null;

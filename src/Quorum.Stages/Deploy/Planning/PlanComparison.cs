@@ -52,7 +52,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Kibana = KibanaChange(currentPlan.KibanaTag),
             Removals =
             [
-                .. before.Outputs is null ? [] : Removals.OfStack(before.Graph, settings.Infra),
+                .. before.Outputs is null ? [] : Removals.FindInStack(before.Graph, settings.Infra),
                 .. DefinitionRemovals(currentPlan)
             ],
             OtherEffects =
@@ -72,7 +72,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         if (_earlier.Manifest is null) return [];
 
         var (earlier, next) = (Manifest.FromStored(_earlier.Manifest), Manifest.FromStored(currentPlan.Manifest!));
-        var cause = currentPlan.Tag == _earlier.Tag ? [] : RestartCause.OfNewImage(earlier, next, _earlier.Release);
+        var cause = currentPlan.Tag == _earlier.Tag ? [] : RestartCause.ExplainNewImage(earlier, next, _earlier.Release);
         return StageException.Few([.. earlier.Describe(next), .. cause]);
     }
 

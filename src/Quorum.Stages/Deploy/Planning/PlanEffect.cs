@@ -12,14 +12,14 @@ namespace Quorum.Deploy.Planning;
 internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
 {
     /// <param name="running">The running versions. There are several during an upgrade, and none before the first deployment.</param>
-    public static IEnumerable<PlanEffect> OfVersion(IEnumerable<string> running, string wanted) =>
+    public static IEnumerable<PlanEffect> ForVersion(IEnumerable<string> running, string wanted) =>
         from version in running.Except([wanted])
         let verb = ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version) ? "downgrade" : "upgrade"
         select new PlanEffect($"{verb} Elasticsearch {version} → {wanted}");
 
     /// <summary>Returns the effects for slots that are added, removed, given a larger volume or restarted.</summary>
     /// <param name="restarts">The reasons for restarts. A slot with several reasons is listed once, with all its reasons.</param>
-    public static IEnumerable<PlanEffect> OfSlots(
+    public static IEnumerable<PlanEffect> ForSlots(
         IReadOnlyList<SlotOutputs> present, IReadOnlyList<SlotSpec> declared, IEnumerable<SlotNote> restarts)
     {
         var added = declared.ExceptBy(present.Select(slot => slot.Name), slot => slot.Name)
@@ -35,14 +35,14 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
             from note in restarts.OrderBy(note => note.Slot, StringComparer.Ordinal)
             let current = present.FirstOrDefault(slot => slot.Name == note.Slot)
             let next = declared.FirstOrDefault(slot => slot.Name == note.Slot)
-            let explained = current is null || next is null ? note : note.WithItsCause(current, next)
-            group explained.Note by note.Slot into reasons
+            let noteWithCause = current is null || next is null ? note : note.WithItsCause(current, next)
+            group noteWithCause.Note by note.Slot into reasons
             select SlotNote.JoinReasons(reasons.Key, reasons);
         return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown), .. Of("restart", restarted)];
     }
 
     /// <param name="changesOutputs">Whether the stack is updated even if no resource changes.</param>
-    public static IEnumerable<PlanEffect> OfStack(IEnumerable<Provisioning.PlannedStep> steps, bool changesOutputs)
+    public static IEnumerable<PlanEffect> ForStack(IEnumerable<Provisioning.PlannedStep> steps, bool changesOutputs)
     {
         var resources = steps.DistinctBy(step => step.Urn).Count();
         if (resources == 0) return If(changesOutputs, "update the stack's outputs");
@@ -54,7 +54,7 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
     /// Summarizes what the deployment removes. The most serious removal is the headline, and each removal gets a detail line if there are
     /// several. Removals of slots and Kibana are reported separately.
     /// </summary>
-    public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
+    public static IEnumerable<PlanEffect> ForRemovals(IEnumerable<Removal> removals)
     {
         var losses = removals.Where(removal => removal.Verb is not (Removal.RemoveSlotVerb or "remove Kibana"))
             .Where(removal => !removal.AffectsAccess || removal.Verb == Removal.ReEnableVerb);

@@ -40,9 +40,9 @@ internal sealed class PlannedCheckout(StageContext context)
             Manifest = new(context.Desired.FullManifest.ToStored()),
         };
 
-    public async Task<InfraPlan> WithPricesAsync(InfraPlan infra, string? whyNotQuery, CancellationToken cancellation)
+    public async Task<InfraPlan> WithPricesAsync(InfraPlan infra, string? whyNoLivePrices, CancellationToken cancellation)
     {
-        var prices = await Prices.ForAsync(Settings, context.Clock, infra.Products, cancellation, whyNotQuery);
+        var prices = await Prices.ForAsync(Settings, context.Clock, infra.Products, cancellation, whyNoLivePrices);
         return infra with { Prices = prices };
     }
 

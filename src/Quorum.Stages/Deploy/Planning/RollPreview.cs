@@ -34,7 +34,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
     /// A placeholder for the DNS name of a load balancer that does not exist yet. The name does not affect the preview, because it does not
     /// appear in any task definition.
     /// </summary>
-    private const string UnknownBalancer = "planned.invalid";
+    private const string PlaceholderDnsName = "planned.invalid";
 
     private const string RenewalReason = "to renew the certificates";
 
@@ -69,7 +69,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         try
         {
             cluster ??= await context.FindClusterAsync(cancellation);
-            var preview = await OfClusterAsync(context, cluster, image, cancellation);
+            var preview = await PreviewClusterAsync(context, cluster, image, cancellation);
             return await preview.WithSpotRestartsAsync(context, cluster, cancellation);
         }
         catch (StageException failure) when (failure is not WrongStackException)
@@ -98,41 +98,43 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         };
     }
 
-    private static async Task<RollPreview> DuringRollbackAsync(
+    private static async Task<RollPreview> PreviewRollbackAsync(
         RollbackInEffect rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var expiries = await cluster.Certificates.ReadAsync(cancellation);
-        var renews = expiries is { AreNodesDue: true };
+        var renewsCertificates = expiries is { AreNodesDue: true };
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
         var resizedSlots = await new NewInstanceTypes(context, cluster).FindSlotsToResizeAsync(cancellation);
-        var rollingBack = await rollback.SlotsLeftAsync(cancellation);
+        var slotsToRollBack = await rollback.RemainingSlotsAsync(cancellation);
         var secrets = await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation);
         var keystoreReason = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
 
-        var lines = string.Concat((expiries?.PlanLines(restartsSlots: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+        var lines = string.Concat(
+            (expiries?.PlanLines(restartsSlots: renewsCertificates) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
         foreach (var resizeLine in NewInstanceTypes.Describe(resizedSlots)) lines += $"{resizeLine}\n";
         if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {keystoreReason}\n";
 
-        var rolls = rollback.IsUnfinished || renews || resizedSlots.Count > 0 || secrets.Count > 0 || expiries is { IsCaDue: true };
+        var rolls = rollback.IsUnfinished || renewsCertificates || resizedSlots.Count > 0
+            || secrets.Count > 0 || expiries is { IsCaDue: true };
         var refusal = rollback.Refusal ?? await DuplicateVolumeRefusalAsync(context, resizedSlots.Select(slot => slot.Name), cancellation);
         return new(lines, rolls, cluster, refusal)
         {
             Restarts =
             [
                 .. SlotNote.ForEachSlot(resizedSlots.Select(slot => slot.Name), SlotNote.NewInstance),
-                .. SlotNote.ForEachSlot(rollingBack, "to finish the rollback"),
-                .. SlotNote.ForEachSlot(renews ? present : [], RenewalReason),
+                .. SlotNote.ForEachSlot(slotsToRollBack, "to finish the rollback"),
+                .. SlotNote.ForEachSlot(renewsCertificates ? present : [], RenewalReason),
                 .. SlotNote.ForEachSlot(secrets.Select(slot => slot.Key), keystoreReason),
             ],
             RollbackWarning = rollback.Warning,
         };
     }
 
-    private static async Task<RollPreview> OfClusterAsync(
+    private static async Task<RollPreview> PreviewClusterAsync(
         StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
     {
         if (await NextDeployment.ReadAsync(context, image.Tag, cancellation) is { IsHeldBack: true } next)
-            return await DuringRollbackAsync(new(next, cluster), context, cluster, cancellation);
+            return await PreviewRollbackAsync(new(next, cluster), context, cluster, cancellation);
 
         var expiries = await cluster.Certificates.ReadAsync(cancellation);
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
@@ -248,7 +250,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         var reshapedSlots = cluster.Infra.Slots
             .Where(slot => reshaped.Contains(slot.Name))
             .Select(slot => slot with { Leaving = true });
-        var balancer = cluster.Infra.LoadBalancerDnsName ?? UnknownBalancer;
+        var balancer = cluster.Infra.LoadBalancerDnsName ?? PlaceholderDnsName;
         var infra = cluster.Infra with
         {
             Slots = [.. staying, .. reshapedSlots],

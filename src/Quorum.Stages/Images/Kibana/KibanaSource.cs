@@ -121,8 +121,8 @@ internal static class KibanaSource
     {
         if (step.Is("RUN")) return step.Text.Contains(File, StringComparison.Ordinal);
 
-        var others = step.Sources.Where(source => source.TrimStart('.', '/') is not (File or ConfigPath));
-        return others.Any(source => Path.GetFileName(source) == File || Path.GetFileName(step.Target) == File);
+        var otherSources = step.Sources.Where(source => source.TrimStart('.', '/') is not (File or ConfigPath));
+        return otherSources.Any(source => Path.GetFileName(source) == File || Path.GetFileName(step.Target) == File);
     }
 
     /// <param name="names">The file's paths in the image, relative to Kibana's home folder, such as <c>config/node.options</c>.</param>

@@ -22,7 +22,7 @@ internal sealed class Consent(QuorumSettings settings)
             [
                 ("--confirm", origin.FileOf("Confirm")),
                 ("--delete-data", origin.FileOf("DeleteData")),
-                ($"--allow {string.Join('+', Names)}", Names.Count == 0 ? null : origin.FileOfAllow),
+                ($"--allow {string.Join('+', Names)}", Names.Count == 0 ? null : origin.AllowListFile),
             ];
             return
                 from consent in consentOptions
@@ -63,12 +63,12 @@ internal sealed class Consent(QuorumSettings settings)
     /// Returns whether the user passed <c>--allow NAME</c> for this particular run. A value in a parameters file does not count, because it
     /// would approve the risky action in every future run too.
     /// </summary>
-    public bool AllowsThisRun(string? name) => settings.Origin?.FileOfAllow is null && Allows(name);
+    public bool AllowsThisRun(string? name) => settings.Origin?.AllowListFile is null && Allows(name);
 
     /// <summary>
     /// Returns a suggested command that passes these names to <c>--allow</c>. The option replaces any Allow list in a parameters file, so
     /// the command includes that list's names too.
     /// </summary>
     public Advice CommandWithAllow(IEnumerable<string> names, Advice? command = null) =>
-        (command ?? Advice.Rerun).With("--allow", string.Join('+', settings.Origin?.FileOfAllow is null ? names : Names.Union(names)));
+        (command ?? Advice.Rerun).With("--allow", string.Join('+', settings.Origin?.AllowListFile is null ? names : Names.Union(names)));
 }

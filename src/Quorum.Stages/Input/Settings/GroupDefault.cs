@@ -102,12 +102,12 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     {
         var parameter = IsInfraOption ? InfraOptions.Parameter : Name;
         return from given in input.Of(parameter)
-               let value = IsInfraOption ? FindOwnPair(given.Text) : given.Text
+               let value = IsInfraOption ? FindOptionPair(given.Text) : given.Text
                where value.Length > 0
                select OptionSyntax.AsWritten(new(parameter, value, expectation) { Place = given.Place });
     }
 
-    private string FindOwnPair(string options)
+    private string FindOptionPair(string options)
     {
         var pairs = InfraOptions.Pairs(options);
         return Array.Find(pairs, pair => pair.StartsWith($"{Name}=", StringComparison.Ordinal)) ?? "";

@@ -20,7 +20,7 @@ public static partial class InfraOptions
         new("refresh", new(typeof(bool)), "true or false", SetRefresh),
     ];
 
-    internal static IEnumerable<string> Keys => All.Select(option => option.Key).Where(key => Setting.OfKey(key) is null);
+    internal static IEnumerable<string> Keys => All.Select(option => option.Key).Where(key => Setting.FindByKey(key) is null);
 
     /// <summary>
     /// Applies the pairs to settings that were created in code. Unlike <see cref="SettingsReader"/>, this method does not validate the
@@ -54,7 +54,7 @@ public static partial class InfraOptions
             if (pair.Split('=', 2) is not [{ Length: > 0 } key, { Length: > 0 } value])
                 Refuse(pair, "expected key=value, e.g. natGateways=one");
             else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
-            else if (Setting.OfKey(key) is { } setting)
+            else if (Setting.FindByKey(key) is { } setting)
                 Refuse(key, $"this key does not belong in InfraOptions; use the separate parameter {setting.Parameter}");
             else if (Find(key) is not { } option) Refuse(key, UnknownKeyMessage(key));
             else if (option.Set(settings, value) is { } changed) settings = changed;

@@ -23,7 +23,7 @@ public sealed record QuorumSettings
     internal IReadOnlyList<string> EarlierProfiles { get; init; } = [];
 
     /// <summary><c>local</c>: the embedded AWS on loopback. <c>aws</c>: the account the credentials belong to.</summary>
-    [Setting(OptionPropagation.Address)]
+    [Setting(OptionPropagation.Connection)]
     public required CloudKind Cloud { get; init; }
 
     /// <summary>
@@ -38,62 +38,62 @@ public sealed record QuorumSettings
     /// </summary>
     public bool OnThisMachine => Cloud == CloudKind.Local || AwsEndpoint is { IsLoopback: true };
 
-    [Setting(OptionPropagation.Address)]
+    [Setting(OptionPropagation.Connection)]
     public required string ClusterName { get => Infra.ClusterName; init => Infra = Infra with { ClusterName = value }; }
 
-    [Setting(OptionPropagation.Address, "DeployRegion")]
+    [Setting(OptionPropagation.Connection, "DeployRegion")]
     public required string Region { get => Infra.Region; init => Infra = Infra with { Region = value }; }
 
     /// <summary>A region to accept even though the AWS SDK does not list it yet.</summary>
-    [Setting(OptionPropagation.Address)]
+    [Setting(OptionPropagation.Connection)]
     public string? NewRegion { get; init; }
 
     /// <summary>A file in the image's folder that takes the place of <c>config/elasticsearch.yml</c>.</summary>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public string? ElasticsearchYml { get; init; }
 
     /// <summary>The name of another profile whose files in <c>cluster/</c> also apply to this profile.</summary>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public string? ClusterFilesOf { get; init; }
 
     /// <summary>The 12-digit AWS account ID. Quorum refuses to deploy to any other account.</summary>
-    [Setting(OptionPropagation.Address, "DeployAccount")]
+    [Setting(OptionPropagation.Connection, "DeployAccount")]
     public required string AccountId { get => Infra.AccountId; init => Infra = Infra with { AccountId = value }; }
 
     /// <summary>Port of the embedded AWS on 127.0.0.1 (Cloud = local only).</summary>
-    [Setting(OptionPropagation.Address), Range(Limits.MinPort, Limits.MaxPort)]
+    [Setting(OptionPropagation.Connection), Range(Limits.MinPort, Limits.MaxPort)]
     public required int LocalPort { get; init; }
 
     /// <summary>How the embedded AWS runs ECS tasks: auto, containers or simulated.</summary>
-    [Setting(OptionPropagation.Shape), AllowedValues("auto", "containers", "simulated")]
+    [Setting(OptionPropagation.Configuration), AllowedValues("auto", "containers", "simulated")]
     public required string LocalRuntime { get; init; }
 
-    [Setting(OptionPropagation.Shape), AllowedValues(InfraConfigValidator.ZoneCount)]
+    [Setting(OptionPropagation.Configuration), AllowedValues(InfraConfigValidator.ZoneCount)]
     public required int ZoneCount { get; init; }
 
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public required int SlotsPerZone { get => Infra.SlotsPerZone; init => Infra = Infra with { SlotsPerZone = value }; }
 
-    [Setting(OptionPropagation.Shape, "SlotInstanceType")]
+    [Setting(OptionPropagation.Configuration, "SlotInstanceType")]
     public required string InstanceType { get => Infra.InstanceType; init => Infra = Infra with { InstanceType = value }; }
 
     /// <summary>Size of each slot's data volume in GiB.</summary>
-    [Setting(OptionPropagation.Shape, "VolumeSize")]
+    [Setting(OptionPropagation.Configuration, "VolumeSize")]
     public required int VolumeSizeGiB { get => Infra.VolumeSize; init => Infra = Infra with { VolumeSize = value }; }
 
     /// <inheritdoc cref="InfraConfig.NodeGroups"/>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public string NodeGroups { get => Infra.NodeGroups; init => Infra = Infra with { NodeGroups = value }; }
 
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public required string VpcCidr { get => Infra.VpcCidr; init => Infra = Infra with { VpcCidr = value }; }
 
     /// <summary>ECR repository name, e.g. <c>quorum/elasticsearch</c>.</summary>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public required string RepositoryName { get => Infra.RepositoryName; init => Infra = Infra with { RepositoryName = value }; }
 
     /// <summary>Whether the cluster has Kibana.</summary>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public bool Kibana { get => Infra.Kibana; init => Infra = Infra with { Kibana = value }; }
 
     /// <summary>
@@ -135,16 +135,16 @@ public sealed record QuorumSettings
     /// emulation, under which Elasticsearch does not start.
     /// </summary>
     /// <param name="platform">The Docker engine's native platform, or null if there is no engine.</param>
-    internal QuorumSettings OnEngineOf(string? platform) => platform is null
+    internal QuorumSettings WithEnginePlatform(string? platform) => platform is null
         ? this
         : this with { EnginePlatform = platform, Platform = Platforms.Contains(platform) ? Platform : platform };
 
     /// <summary>Elasticsearch version, e.g. <c>8.19.26</c>; the base image's tag must agree.</summary>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public required string ElasticsearchVersion { get; init; }
 
     /// <summary>Base image reference without digest, e.g. <c>docker.elastic.co/elasticsearch/elasticsearch:8.19.26</c>.</summary>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public string BaseImage { get => field ?? $"{OfficialImages}{ElasticsearchVersion}"; init; }
 
     /// <summary>
@@ -163,7 +163,7 @@ public sealed record QuorumSettings
     internal const string SecureTestImages = "quorum.test/elasticsearch-security:";
 
     /// <summary><c>linux/amd64</c>, <c>linux/arm64</c>, or both: <c>linux/amd64+linux/arm64</c>.</summary>
-    [Setting(OptionPropagation.Shape, "ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
+    [Setting(OptionPropagation.Configuration, "ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
     public required string Platform { get; init => field = string.Join('+', value.Split('+').Order(StringComparer.Ordinal)); }
 
     /// <summary>The individual platforms in <see cref="Platform"/>, in a fixed order.</summary>
@@ -172,7 +172,7 @@ public sealed record QuorumSettings
     internal static string PlatformOf(string type) => InstanceTypes.Find(type) is { Arm: true } ? "linux/arm64" : "linux/amd64";
 
     /// <summary>How REST calls reach the cluster: <c>direct</c> or <c>ssm</c>.</summary>
-    [Setting(OptionPropagation.Address, "ClusterAccess"), AllowedValues("direct", "ssm")]
+    [Setting(OptionPropagation.Connection, "ClusterAccess"), AllowedValues("direct", "ssm")]
     public required string Access { get; init; }
 
     /// <summary>
@@ -182,7 +182,7 @@ public sealed record QuorumSettings
     public string? SessionPlugin { get; init; }
 
     /// <summary>Whether a new cluster gets TLS and users: <c>on</c>, or (only on the embedded AWS) <c>off</c>.</summary>
-    [Setting(OptionPropagation.Shape, "ClusterSecurity"), AllowedValues("on", "off")]
+    [Setting(OptionPropagation.Configuration, "ClusterSecurity"), AllowedValues("on", "off")]
     public string Security { get; init; } = "on";
 
     /// <summary>The names of the roll's safety rules to skip. They are recorded in the stage's outcome.</summary>
@@ -190,13 +190,13 @@ public sealed record QuorumSettings
     public IReadOnlyList<string> SkipRules { get; init; } = [];
 
     /// <summary>True when the smoke test may create, write and delete an index of its own.</summary>
-    [Setting(OptionPropagation.Shape), Required]
+    [Setting(OptionPropagation.Configuration), Required]
     public bool WriteProbe { get; init; }
 
     /// <summary>
     /// Whether a roll writes to test indices to prove that no write is lost. If null, the value of <see cref="WriteProbe"/> applies.
     /// </summary>
-    [Setting(OptionPropagation.Shape)]
+    [Setting(OptionPropagation.Configuration)]
     public bool? WriteProof { get; init; }
 
     /// <summary>

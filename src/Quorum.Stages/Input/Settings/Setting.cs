@@ -36,7 +36,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     public static IReadOnlyList<(string Name, OptionPropagation Propagation)> Options { get; } =
     [
         .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Propagation)),
-        ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", OptionPropagation.Address),
+        ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", OptionPropagation.Connection),
     ];
 
     /// <summary>Describes how this run was started, so that suggested commands can repeat its profile and options.</summary>
@@ -57,5 +57,5 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
 
     public ValueForm Format => ValueForm.Of(Key?.Property ?? Property);
 
-    public static Setting? OfKey(string key) => All.FirstOrDefault(setting => setting.Key?.Name == key);
+    public static Setting? FindByKey(string key) => All.FirstOrDefault(setting => setting.Key?.Name == key);
 }

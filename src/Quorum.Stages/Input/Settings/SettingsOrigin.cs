@@ -17,7 +17,7 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
     /// The parameters file that this run's <c>--allow</c> list comes from, or null if the list is not from a file. The list is read from
     /// the Allow parameter or, if Allow is not set, from <c>allow=</c> in InfraOptions.
     /// </summary>
-    public InputPlace? FileOfAllow => input.Text("Allow") is [_, ..]
+    public InputPlace? AllowListFile => input.Text("Allow") is [_, ..]
         ? FileOf("Allow")
         : FileOf(input.Of(InfraOptions.Parameter).FirstOrDefault(HasAllow));
 
@@ -33,7 +33,7 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
     public QuorumSettings? WithFiles(Func<string, string?> readFile, bool ignoresOverrides)
     {
         var shapeParameters = Setting.All
-            .Where(setting => setting.Propagation == OptionPropagation.Shape)
+            .Where(setting => setting.Propagation == OptionPropagation.Configuration)
             .Select(setting => setting.Parameter);
         string[] onlyFromFiles = ignoresOverrides ? [.. shapeParameters, InfraOptions.Parameter] : [];
         try

@@ -34,9 +34,10 @@ internal static class SettingsValidator
         ])
         .OfType<InputProblem>();
 
-    private static InputProblem ToInputProblem(ConfigProblem problem, QuorumSettings settings) => Setting.OfKey(problem.Key) is { } setting
-        ? new(setting.Parameter, problem.Value, problem.Right) { Instead = setting.Format.Clamped(setting.Property.GetValue(settings)) }
-        : new(InfraOptions.Parameter, $"{problem.Key}={problem.Value}", problem.Right);
+    private static InputProblem ToInputProblem(ConfigProblem problem, QuorumSettings settings) =>
+        Setting.FindByKey(problem.Key) is { } setting
+            ? new(setting.Parameter, problem.Value, problem.Right) { Instead = setting.Format.Clamped(setting.Property.GetValue(settings)) }
+            : new(InfraOptions.Parameter, $"{problem.Key}={problem.Value}", problem.Right);
 
     private static InputProblem? CheckRangeAndChoices(Setting setting, QuorumSettings settings) =>
         (setting.Format, setting.Property.GetValue(settings)) switch

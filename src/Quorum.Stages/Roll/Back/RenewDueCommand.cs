@@ -83,7 +83,7 @@ internal sealed record RenewDueCommand : Command
 
     private async Task<StageOutcome> RollAsync(CommandRun run, ProvisionedCluster cluster, bool withSecrets)
     {
-        await LossAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
+        await LostParameterAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         var running = new RunningRevisions(cluster);

@@ -46,7 +46,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireSlotParametersAsync(run.Context, run.Cancellation);
+        await LostParameterAdvice.RequireSlotParametersAsync(run.Context, run.Cancellation);
 
         // An unfinished change of slots or roles must not block the rollback of a cluster that is down.
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
@@ -96,7 +96,8 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         Announce(run, rollback);
         foreach (var line in text.Split('\n')) run.Output.Say(line.TrimEnd());
 
-        var summary = $"would roll back {rollback.Notice.DeploymentName} on {Words.List(rollback.SlotsLeft(), none: "the stopped slots")}";
+        var summary =
+            $"would roll back {rollback.Notice.DeploymentName} on {Words.List(rollback.RemainingSlots(), none: "the stopped slots")}";
         return WithSecretsAdvice(StageOutcome.Planned(Name, summary, ("Steps", text)), rollback).Advising(notUndoneAdvice);
     }
 

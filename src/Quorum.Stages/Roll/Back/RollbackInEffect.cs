@@ -25,8 +25,8 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
     public StageException? Refusal => deployment.Refusal;
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
-    public async Task<List<string>> SlotsLeftAsync(CancellationToken cancellation) =>
-        IsUnfinished ? (await RollbackRun.ReadAsync(cluster, cancellation)).SlotsLeft() : [];
+    public async Task<List<string>> RemainingSlotsAsync(CancellationToken cancellation) =>
+        IsUnfinished ? (await RollbackRun.ReadAsync(cluster, cancellation)).RemainingSlots() : [];
 
     /// <summary>
     /// Moves the slots to their declared instance types, finishes an interrupted rollback, and restarts the nodes that need newer
@@ -58,7 +58,7 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
     /// <returns>Null if every slot already has its declared instance type.</returns>
     private async Task<StageRun<RolledCluster>?> ChangeInstanceTypesAsync(CommandRun run, string stage)
     {
-        var journal = new NodeJournal(cluster);
+        var journal = new RollRecorder(cluster);
         var types = new NewInstanceTypes(run.Context, cluster);
         var slotsToResize = await types.FindSlotsToResizeAsync(run.Cancellation);
         if (slotsToResize.Count == 0)
@@ -67,7 +67,7 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
             return null;
         }
 
-        foreach (var move in NewInstanceTypes.Describe(slotsToResize)) run.Progress.Report(new("reshape", move));
+        foreach (var resizeLine in NewInstanceTypes.Describe(slotsToResize)) run.Progress.Report(new("reshape", resizeLine));
 
         var goal = await types.WithNewInstancesAsync(
             await _running.ResizedGoalAsync(slotsToResize, run.Cancellation), slotsToResize, run.Cancellation);

@@ -60,7 +60,7 @@ internal sealed class RollbackPlan
         var targets = new Dictionary<string, Revision>();
         foreach (var slot in Infra.Slots)
         {
-            if (PreviousOf(slot) is { } previous && TargetOf(slot, previous) is { } target) targets[slot.Name] = target;
+            if (PreviousRevisionOf(slot) is { } previous && TargetOf(slot, previous) is { } target) targets[slot.Name] = target;
         }
 
         return targets;
@@ -73,7 +73,7 @@ internal sealed class RollbackPlan
     /// Returns the slot's previous task definition revision. A slot that did not exist before the deployment has none, so its revision is
     /// derived from another slot's previous revision.
     /// </summary>
-    private Revision? PreviousOf(SlotOutputs slot)
+    private Revision? PreviousRevisionOf(SlotOutputs slot)
     {
         if (PreviousRevisions.TryGetValue(slot.Name, out var previous)) return previous;
         if (Change.Revisions!.TryGetValue(slot.Name, out var arn))

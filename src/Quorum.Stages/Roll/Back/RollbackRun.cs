@@ -23,7 +23,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
 
     public RollbackNotice Notice { get; } = new(record);
 
-    public bool IsTargetAmbiguous => Notice.IsTargetAmbiguous && SlotsLeft() is not [];
+    public bool IsTargetAmbiguous => Notice.IsTargetAmbiguous && RemainingSlots() is not [];
 
     /// <summary>Warnings about the secure settings that are not rolled back, or that are removed from the nodes.</summary>
     public IEnumerable<string> Warnings =>
@@ -86,10 +86,10 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
     });
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
-    public List<string> SlotsLeft() => [.. plan.Targets().Except(plan.CurrentRevisions).Select(slot => slot.Key)];
+    public List<string> RemainingSlots() => [.. plan.Targets().Except(plan.CurrentRevisions).Select(slot => slot.Key)];
 
     /// <summary>Says which deployment is rolled back. Says nothing if no slot has that deployment's changes.</summary>
-    public IEnumerable<string> Announcement() => SlotsLeft() is [] ? [] : Notice.Lines(UndoneChanges()).Select(Redaction.Shared.Apply);
+    public IEnumerable<string> Announcement() => RemainingSlots() is [] ? [] : Notice.Lines(UndoneChanges()).Select(Redaction.Shared.Apply);
 
     /// <inheritdoc cref="RevisionStore.GoalAsync"/>
     public Task<Goal> GoalAsync(bool register, CancellationToken cancellation)
@@ -115,7 +115,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
-        return await new NodeJournal(cluster).RecordAsync(
+        return await new RollRecorder(cluster).RecordAsync(
             [HistoryStep()], () => roll.RunAsync(stage, goal, policy, run.Progress, run.Cancellation), run.Cancellation);
     }
 
@@ -124,7 +124,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
 
     private DeploymentStep HistoryStep()
     {
-        var changesSlots = SlotsLeft() is not [] || record.Deployed.IsRollingBack;
+        var changesSlots = RemainingSlots() is not [] || record.Deployed.IsRollingBack;
         var isInHistory = changesSlots || Rejection is not null;
         return new(StepKind.Rollback, isInHistory ? StepState.Begun : StepState.Planned)
         {

@@ -28,7 +28,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     {
         var goal = await KeepRollbackAsync(await RenewedGoalAsync(run.Cancellation), run.Cancellation);
         var roll = new ProvedRoll(run.Context, cluster);
-        return await new NodeJournal(cluster).RecordAsync(
+        return await new RollRecorder(cluster).RecordAsync(
             [new(StepKind.Nodes, StepState.Planned) { KeepsEarlier = true }],
             () => roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation),
             run.Cancellation);

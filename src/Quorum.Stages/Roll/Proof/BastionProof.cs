@@ -30,7 +30,7 @@ internal sealed class BastionProof(
     /// </summary>
     private const int DocumentNumbersPerStart = 10_000_000, MaxStarts = 200;
 
-    private const int LeaseSeconds = 180, AttemptTimeoutSeconds = 10, ViewsPerSecond = 40;
+    private const int LeaseSeconds = 180, AttemptTimeoutSeconds = 10, MaxNodePollsPerSecond = 40;
 
     /// <summary>This interval is short enough for the new log lines to fit into the output of one RunCommand call.</summary>
     private static readonly TimeSpan CollectInterval = TimeSpan.FromSeconds(15);
@@ -125,7 +125,7 @@ internal sealed class BastionProof(
             writePause = options.WritePause.TotalSeconds,
             retryPause = options.RetryPause.TotalSeconds,
             healthPause = options.HealthPause.TotalSeconds,
-            viewPause = Math.Max(ProofWatcher.ViewPause.TotalSeconds, (double)nodeCount / ViewsPerSecond),
+            viewPause = Math.Max(ProofWatcher.ViewPause.TotalSeconds, (double)nodeCount / MaxNodePollsPerSecond),
             wholeView = ElasticsearchClient.WholeViewPath,
             briefView = ElasticsearchClient.BriefViewPath,
         });

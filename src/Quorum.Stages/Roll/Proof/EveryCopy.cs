@@ -10,7 +10,7 @@ namespace Quorum.Roll.Proof;
 /// </summary>
 internal static class EveryCopy
 {
-    private const int IdsPerRead = 500, ReadsAtOnce = 8;
+    private const int IdsPerRead = 500, MaxConcurrentReads = 8;
     private const string Green = "wait_for_status=green&wait_for_no_relocating_shards=true";
 
     /// <summary>Timings for the wait for green: each health request blocks for up to Slice, and Pause separates two requests.</summary>
@@ -44,7 +44,7 @@ internal static class EveryCopy
         async Task<CopyContent> ContentAsync(ShardCopy copy)
         {
             var content = new Dictionary<string, string>(StringComparer.Ordinal);
-            foreach (var chunks in ids.Chunk(IdsPerRead).Chunk(ReadsAtOnce))
+            foreach (var chunks in ids.Chunk(IdsPerRead).Chunk(MaxConcurrentReads))
             {
                 var reads = chunks.Select(chunk => client.GetDocumentsAsync(copy.Index, chunk, copy.NodeId!, cancellation));
                 foreach (var document in (await Task.WhenAll(reads)).SelectMany(found => found).Where(document => document.Found))

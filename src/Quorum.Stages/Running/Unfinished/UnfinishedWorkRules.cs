@@ -29,48 +29,49 @@ internal static class UnfinishedWorkRules
     /// The fallback rules, used if none of the unfinished command's own rules matches. They also cover unknown commands from a newer
     /// release.
     /// </summary>
-    private static readonly WorkHandlingRule[] FallbackRules = [DroppedBy("Destroy"), Allows(RecoveryCommands)];
+    private static readonly WorkHandlingRule[] FallbackRules = [SupersededBy("Destroy"), Allows(RecoveryCommands)];
 
     public static IReadOnlyList<WorkKind> Table { get; } =
     [
-        new(["Deploy", "RollService"], "deploys what your checkout specifies", FixedProblems.StoppedOrNewSlots,
-            FinishedBy("RollService"), DroppedBy("Rollback"), AllowsRolls),
+        new(["Deploy", "RollService"], "deploys what your checkout specifies", FixableProblems.StoppedOrNewSlots,
+            FinishedBy("RollService"), SupersededBy("Rollback"), AllowsRolls),
 
-        new(["PushToEcr", "ProvisionInfra"], "repeats that stage from your checkout", FixedProblems.Nothing,
+        new(["PushToEcr", "ProvisionInfra"], "repeats that stage from your checkout", FixableProblems.Nothing,
             FinishedBy("RollService"), AllowsRolls),
 
-        new(["Rollback"], "resumes rolling back to the last good revision", FixedProblems.AnySlots,
-            FinishedBy("Rollback"), DroppedBy("RollService"), Allows(NonRestartingCommands)),
+        new(["Rollback"], "resumes rolling back to the last good revision", FixableProblems.AnySlots,
+            FinishedBy("Rollback"), SupersededBy("RollService"), Allows(NonRestartingCommands)),
 
-        new(["RefreshInstances"], "replaces the remaining instances", FixedProblems.StoppedSlots, AllowsRolls),
+        new(["RefreshInstances"], "replaces the remaining instances", FixableProblems.StoppedSlots, AllowsRolls),
 
-        new(["Restart"], "restarts the remaining slots", FixedProblems.StoppedSlots, AllowsRolls),
+        new(["Restart"], "restarts the remaining slots", FixableProblems.StoppedSlots, AllowsRolls),
 
-        new(["RenewDue"], "restarts the remaining slots", FixedProblems.StoppedSlots, FinishedBy("RollService"), AllowsRolls),
-        new(["RotateSecrets"], "finishes the same rotation", FixedProblems.RotatedSlots, AllowsRolls),
+        new(["RenewDue"], "restarts the remaining slots", FixableProblems.StoppedSlots, FinishedBy("RollService"), AllowsRolls),
+        new(["RotateSecrets"], "finishes the same rotation", FixableProblems.RotatedSlots, AllowsRolls),
 
-        new(["WipeSlot"], "wipes the slot, unless its node has rejoined the cluster", FixedProblems.WipedSlot, AllowsRolls),
+        new(["WipeSlot"], "wipes the slot, unless its node has rejoined the cluster", FixableProblems.WipedSlot, AllowsRolls),
 
-        new(["StartSlots"], "starts the remaining slots", FixedProblems.Nothing, AllowsRolls),
+        new(["StartSlots"], "starts the remaining slots", FixableProblems.Nothing, AllowsRolls),
 
-        new(["RenewCertificates"], "restarts the remaining slots", FixedProblems.StoppedSlots, AllowsRolls),
+        new(["RenewCertificates"], "restarts the remaining slots", FixableProblems.StoppedSlots, AllowsRolls),
 
-        new(["Drill"], "only repairs the drill's damage", FixedProblems.DrillDamage, AllowsRolls),
+        new(["Drill"], "only repairs the drill's damage", FixableProblems.DrillDamage, AllowsRolls),
 
-        new(["Smoke"], "tests again", FixedProblems.Nothing, AllowsDrills),
+        new(["Smoke"], "tests again", FixableProblems.Nothing, AllowsDrills),
 
-        new(["Snapshot"], "takes a new snapshot", FixedProblems.Nothing, FinishedBy("Snapshot"), AllowsDrills),
+        new(["Snapshot"], "takes a new snapshot", FixableProblems.Nothing, FinishedBy("Snapshot"), AllowsDrills),
 
-        new(["RestoreDrill"], "deletes the restored copy, starts over", FixedProblems.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
+        new(["RestoreDrill"], "deletes the restored copy, starts over", FixableProblems.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
 
-        new(["RestoreData"], "restores what is left", FixedProblems.LostData,
-            DroppedBy("RestoreData").If("it starts a new restore of all those indices, to the same names", WorkConditions.CoversTheRestore),
+        new(["RestoreData"], "restores what is left", FixableProblems.LostData,
+            SupersededBy("RestoreData")
+                .If("it starts a new restore of all those indices, to the same names", WorkConditions.CoversTheRestore),
             AllowsRolls),
 
-        new(["MoveIn"], "finishes the round", FixedProblems.Nothing,
+        new(["MoveIn"], "finishes the round", FixableProblems.Nothing,
             FinishedBy("MoveIn").If("it is a later round of the same move", WorkConditions.IsALaterRound),
             Refuses("MoveIn").If("the final round has begun to make the copied indices writable", WorkConditions.HasBegunToAllowWrites),
-            DroppedBy("MoveIn").If(
+            SupersededBy("MoveIn").If(
                 "you add `--move-give-up`, or omit the unfinished run's `--move-last` or `--move-give-up`", WorkConditions.IsTheSameMove),
             AllowsRolls),
 
@@ -81,10 +82,10 @@ internal static class UnfinishedWorkRules
 
         // If a Destroy was interrupted while deleting all data, it must be finished before the cluster is deployed again. Until then, an
         // SSM parameter still records that the cluster has formed, so nodes on new, empty volumes would never form a new cluster.
-        new(["Destroy"], "resumes", FixedProblems.Everything,
+        new(["Destroy"], "resumes", FixableProblems.Everything,
             Refuses("ProvisionInfra", "Destroy")
                 .If("the unfinished run was deleting all data (otherwise both may run)", WorkConditions.IsDeletingData),
-            FinishedBy("Destroy"), DroppedBy("RollService"), Allows(NonRestartingCommands)),
+            FinishedBy("Destroy"), SupersededBy("RollService"), Allows(NonRestartingCommands)),
     ];
 
     /// <param name="newCommand">The new command with its options. Each stage of a deployment is checked separately.</param>
@@ -96,7 +97,7 @@ internal static class UnfinishedWorkRules
         return rules.FirstOrDefault(rule => rule.Applies(newCommand, earlier))?.Handling ?? WorkHandling.IsRefused;
     }
 
-    public static FixedProblems ProblemsFixedBy(WorkRecord work) => KindOf(work)?.Fixes ?? FixedProblems.Nothing;
+    public static FixableProblems ProblemsFixedBy(WorkRecord work) => KindOf(work)?.Fixes ?? FixableProblems.Nothing;
 
     private static WorkKind? KindOf(WorkRecord work) => Table.FirstOrDefault(kind => kind.Commands.Contains(work.Command));
 
@@ -105,15 +106,15 @@ internal static class UnfinishedWorkRules
     /// and a password rotation moves clients from one to the other. After an interruption, Quorum cannot know which user the clients have,
     /// so it refuses the actions "rotate" and "retire".
     /// </summary>
-    private static WorkKind LoginWorkKind(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
+    private static WorkKind LoginWorkKind(string command) => new([command], "finishes the same change", FixableProblems.Nothing,
         Refuses(command).If("its action is `rotate` or `retire`, for the same login", WorkConditions.RotatesTheLogin),
-        DroppedBy(command).If(
+        SupersededBy(command).If(
             "it removes or changes the same login (only removal abandons a `rotate` or `retire`)", WorkConditions.ReplacesTheLogin),
         AllowsDrills);
 
     private static WorkHandlingRule FinishedBy(string command) => new(WorkHandling.Resumes, [command]);
 
-    private static WorkHandlingRule DroppedBy(string command) => new(WorkHandling.Supersedes, [command]);
+    private static WorkHandlingRule SupersededBy(string command) => new(WorkHandling.Supersedes, [command]);
 
     private static WorkHandlingRule Refuses(params string[] commands) => new(WorkHandling.IsRefused, commands);
 

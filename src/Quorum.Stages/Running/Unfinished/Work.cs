@@ -20,16 +20,17 @@ internal sealed class Work
     /// <summary>Prepares to track the current command, so that a later run can resume it after an interruption.</summary>
     /// <param name="earlierRecords">The commands that earlier runs left unfinished, newest first.</param>
     /// <param name="chooseHandling">Decides what the current command does about each of them, such as resuming or abandoning it.</param>
-    public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> earlierRecords, Func<WorkRecord, WorkHandling> chooseHandling)
+    public Work(
+        WorkStore store, WorkRecord ownRecord, IReadOnlyList<WorkRecord> earlierRecords, Func<WorkRecord, WorkHandling> chooseHandling)
     {
         _store = store;
         _earlierRecords = earlierRecords;
         _storedRecords = earlierRecords;
         _earlierByHandling = earlierRecords.ToLookup(chooseHandling);
 
-        Resumed = _earlierByHandling[WorkHandling.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
-        _ownRecord = own with { Goal = Resumed?.Goal };
-        if (Resumed is not null && Resumed.Commit == own.Commit)
+        Resumed = _earlierByHandling[WorkHandling.Resumes].FirstOrDefault(earlier => earlier.Command == ownRecord.Command);
+        _ownRecord = ownRecord with { Goal = Resumed?.Goal };
+        if (Resumed is not null && Resumed.Commit == ownRecord.Commit)
             _ownRecord = _ownRecord with { By = Resumed.By, Since = Resumed.Since };
     }
 
@@ -108,8 +109,8 @@ internal sealed class Work
 
     private void ReportAbandonedWork()
     {
-        foreach (var dropped in _earlierByHandling[WorkHandling.Supersedes])
-            Say($"This run abandons the unfinished {dropped}, {dropped.Origin}.");
+        foreach (var supersededWork in _earlierByHandling[WorkHandling.Supersedes])
+            Say($"This run abandons the unfinished {supersededWork}, {supersededWork.Origin}.");
     }
 
     private async Task SaveAsync(IReadOnlyList<WorkRecord> records)

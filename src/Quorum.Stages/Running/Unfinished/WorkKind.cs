@@ -5,7 +5,7 @@ namespace Quorum.Running.Unfinished;
 /// <summary>Defines what may run after a command was interrupted. It is a row in <see cref="UnfinishedWorkRules"/>.</summary>
 /// <param name="Commands">The interrupted commands that share this row, e.g. Deploy and RollService.</param>
 /// <param name="RerunDescription">What rerunning the interrupted command does. This text appears in the manual.</param>
-internal sealed record WorkKind(string[] Commands, string RerunDescription, FixedProblems Fixes, params WorkHandlingRule[] Rules);
+internal sealed record WorkKind(string[] Commands, string RerunDescription, FixableProblems Fixes, params WorkHandlingRule[] Rules);
 
 /// <summary>A rule for how the listed commands handle an earlier run's unfinished work.</summary>
 internal sealed record WorkHandlingRule(WorkHandling Handling, string[] Commands)

@@ -6,7 +6,7 @@ namespace Quorum.Snapshots.Choice;
 /// <summary>An index that a drill can restore and compare.</summary>
 /// <param name="Stream">The data stream that the index backs, or null.</param>
 /// <param name="IsWriteIndex">True if the index is the write index of its data stream.</param>
-internal sealed record DrillSubject(string Index, string? Stream, bool IsWriteIndex, long Count);
+internal sealed record DrillCandidate(string Index, string? Stream, bool IsWriteIndex, long Count);
 
 /// <summary>Decides what a restore drill restores: one index, and one backing index of a data stream.</summary>
 internal sealed class DrillChoice(
@@ -48,7 +48,7 @@ internal sealed class DrillChoice(
     /// <param name="requestedName">The index or data stream to test, or null to choose automatically.</param>
     /// <returns>A few regular indices and a few backing indices, with the best candidates first.</returns>
     /// <exception cref="StageException">The snapshot holds nothing that can be compared.</exception>
-    public async Task<List<DrillSubject>> ChooseAsync(
+    public async Task<List<DrillCandidate>> ChooseAsync(
         SnapshotInfo snapshot, string? requestedName, CancellationToken cancellation)
     {
         if (requestedName is not null && snapshot.Indices.Contains(requestedName))
@@ -63,7 +63,7 @@ internal sealed class DrillChoice(
 
         var selected = indices.Where(index => requestedName is null ? IsUserData(index) : backingIndices.Contains(index.Name)).ToList();
         var inSnapshot = selected.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
-        var best = new List<DrillSubject>();
+        var best = new List<DrillCandidate>();
         var byApproximateCount = BestFirst(inSnapshot.Select(index => CandidateOf(index, ApproximateCounts.GetValueOrDefault(index))));
         foreach (var kind in byApproximateCount.GroupBy(each => each.Stream is null))
             best.AddRange(await FirstNonEmptyBatchAsync(kind, cancellation));
@@ -86,7 +86,7 @@ internal sealed class DrillChoice(
     /// Sorts indices by how well they suit a restore drill, best first. The best index is small enough to verify by checksum, is not a data
     /// stream's write index, and has as many documents as possible. Indices that are too large for a checksum follow, smallest first.
     /// </summary>
-    internal static List<DrillSubject> BestFirst(IEnumerable<DrillSubject> candidates) =>
+    internal static List<DrillCandidate> BestFirst(IEnumerable<DrillCandidate> candidates) =>
     [
         .. candidates
             .OrderBy(each => each.Stream is not null)
@@ -113,8 +113,8 @@ internal sealed class DrillChoice(
     private string? StreamOf(string index) => _streamOf.GetValueOrDefault(index);
 
     /// <returns>The first few candidates that contain documents.</returns>
-    private async Task<List<DrillSubject>> FirstNonEmptyBatchAsync(
-        IEnumerable<DrillSubject> byApproximateCount, CancellationToken cancellation)
+    private async Task<List<DrillCandidate>> FirstNonEmptyBatchAsync(
+        IEnumerable<DrillCandidate> byApproximateCount, CancellationToken cancellation)
     {
         foreach (var batch in byApproximateCount.Chunk(BatchSize))
         {
@@ -126,7 +126,7 @@ internal sealed class DrillChoice(
     }
 
     /// <summary>Counts an index's documents. An index that has just been deleted or closed counts as empty.</summary>
-    private async Task<DrillSubject> ReadAsync(string index, CancellationToken cancellation)
+    private async Task<DrillCandidate> ReadAsync(string index, CancellationToken cancellation)
     {
         try
         {
@@ -138,7 +138,7 @@ internal sealed class DrillChoice(
         }
     }
 
-    private DrillSubject CandidateOf(string index, long count)
+    private DrillCandidate CandidateOf(string index, long count)
     {
         var stream = StreamOf(index);
         return new(index, stream, IsWriteIndex: stream is not null && streams[stream][^1] == index, count);

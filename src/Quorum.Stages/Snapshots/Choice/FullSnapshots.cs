@@ -76,9 +76,9 @@ internal static partial class FullSnapshots
     public static SnapshotInfo? Newest(IEnumerable<SnapshotInfo> snapshots, IEnumerable<string> indices)
     {
         var expected = UserIndexNames(indices);
-        return snapshots.Where(snapshot => IsOwn(snapshot) || HoldsAll(snapshot)).MaxBy(snapshot => snapshot.Ended);
+        return snapshots.Where(snapshot => IsOwn(snapshot) || HasAllIndices(snapshot)).MaxBy(snapshot => snapshot.Ended);
 
-        bool HoldsAll(SnapshotInfo snapshot) =>
+        bool HasAllIndices(SnapshotInfo snapshot) =>
             MayBeFull(snapshot) && snapshot.Indices.Count > 0 && expected.IsSubsetOf(UserIndexNames(snapshot.Indices));
     }
 
@@ -130,7 +130,7 @@ internal static partial class FullSnapshots
         snapshot is { IsSuccessful: true, IncludeGlobalState: true } && !IsScratch(snapshot.Snapshot);
 
     private static bool IsOwn(string snapshot, string? policy) =>
-        policy is null ? CommandSnapshotName().IsMatch(snapshot) : SnapshotPolicies.IsOwn(policy);
+        policy is null ? CommandSnapshotName().IsMatch(snapshot) : SnapshotPolicies.IsManagedByQuorum(policy);
 
     [GeneratedRegex(@"^quorum-.+-\d{8}-\d{6}-\d{3}\z")]
     private static partial Regex CommandSnapshotName();

@@ -23,7 +23,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldestNodeVersion)
     {
         var patterns = RestoreSelection.Patterns(request);
-        if (request.IsWholeCluster || patterns is []) return OfOneSnapshot(all, request, oldestNodeVersion);
+        if (request.IsWholeCluster || patterns is []) return FromOneSnapshot(all, request, oldestNodeVersion);
 
         var candidates = RestoreSelection.Candidates(all, request, oldestNodeVersion);
         var names = patterns.SelectMany(pattern => NamesFor(pattern, candidates, all)).Distinct().ToList();
@@ -37,7 +37,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
             .Select(snapshot => new RestorePart(
                 snapshot, request with { Indices = [.. bySnapshot[snapshot]], Features = [] }))
             .ToList();
-        if (parts.Count == 0) return OfOneSnapshot(all, request, oldestNodeVersion);
+        if (parts.Count == 0) return FromOneSnapshot(all, request, oldestNodeVersion);
         if (request.Features.Length > 0) PutFeaturesFirst(parts, all, request, oldestNodeVersion);
 
         string[] missing = [.. bySnapshot[null]];
@@ -166,7 +166,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         parts.Insert(0, new(snapshot, features with { Indices = existingPart?.Request.Indices ?? [] }));
     }
 
-    private static SnapshotChoice OfOneSnapshot(
+    private static SnapshotChoice FromOneSnapshot(
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldestNodeVersion)
     {
         var snapshot = RestoreSelection.Choose(all, request, oldestNodeVersion);

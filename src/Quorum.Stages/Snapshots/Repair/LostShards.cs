@@ -8,13 +8,13 @@ namespace Quorum.Snapshots.Repair;
 /// before it overwrites the index, because a node with newer data may have rejoined in the meantime.
 /// </summary>
 /// <param name="AbsentSlots">The slots that are not in the cluster.</param>
-internal sealed record LostShards(string Index, IReadOnlyList<PrimaryDiagnosis> Searches, IReadOnlyList<string> AbsentSlots)
+internal sealed record LostShards(string Index, IReadOnlyList<PrimaryDiagnosis> Diagnoses, IReadOnlyList<string> AbsentSlots)
 {
     private static readonly TimeSpan SearchTimeout = TimeSpan.FromMinutes(1);
 
-    public int[] ShardNumbers => [.. Searches.Select(search => search.Shard)];
+    public int[] ShardNumbers => [.. Diagnoses.Select(search => search.Shard)];
 
-    public List<PrimaryDiagnosis> WithStaleCopies => [.. Searches.Where(search => search.StaleCopyNode is not null)];
+    public List<PrimaryDiagnosis> WithStaleCopies => [.. Diagnoses.Where(search => search.StaleCopyNode is not null)];
 
     /// <summary>
     /// Reads the lost shards. Waits while Elasticsearch is still searching for shard copies, as it does after a node joins or an index
@@ -22,32 +22,32 @@ internal sealed record LostShards(string Index, IReadOnlyList<PrimaryDiagnosis> 
     /// </summary>
     public static async Task<LostShards> ReadAsync(RepairContext context, string index, CancellationToken cancellation)
     {
-        var searches = new List<PrimaryDiagnosis>();
+        var diagnoses = new List<PrimaryDiagnosis>();
         var wait = context.CreateWait($"Elasticsearch to find shard copies of {index}", SearchTimeout);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
-            searches.Clear();
+            diagnoses.Clear();
             var primaries = await context.PrimariesAsync(index, cancellation);
             foreach (var primary in primaries.Where(copy => !copy.Serves))
-                searches.Add(await context.Client.DiagnosePrimaryAsync(index, primary.Shard, cancellation));
+                diagnoses.Add(await context.Client.DiagnosePrimaryAsync(index, primary.Shard, cancellation));
 
-            if (!searches.Exists(search => search.IsUndecided)) break;
+            if (!diagnoses.Exists(search => search.IsUndecided)) break;
         }
 
         var nodes = await context.Client.NodesAsync(cancellation);
-        return new(index, searches, [.. context.Slots.Except(nodes.Select(node => node.Name))]);
+        return new(index, diagnoses, [.. context.Slots.Except(nodes.Select(node => node.Name))]);
     }
 
     /// <returns>The reason why a shard may still recover without a restore, or null if no shard can.</returns>
     public Problem? WhyStillRecoverable()
     {
-        if (Searches.Count > 0 && AbsentSlots.Count > 0)
+        if (Diagnoses.Count > 0 && AbsentSlots.Count > 0)
             return new(
                 $"Quorum does not restore {this}, because its data may be on a slot that is not in the cluster: "
                     + $"{RestoreSelection.Listed(AbsentSlots)}",
                 $"find out how to recover the slot with {Advice.Status}\nif the slot cannot be recovered: {Advice.Docs("red")}");
 
-        var recoverable = Searches.FirstOrDefault(search => !search.IsLost);
+        var recoverable = Diagnoses.FirstOrDefault(search => !search.IsLost);
         if (recoverable is null) return null;
 
         return new(

@@ -17,8 +17,8 @@ internal sealed record PrefixedCopy(string Prefix, bool IsRestored)
 
             var origins = await context.Client.RestoredShardsAsync([copy], cancellation);
             var primaries = await context.PrimariesAsync(copy, cancellation);
-            var isOfTheSnapshot = origins[copy].Any(origin => origin.Snapshot == index.Snapshot.Snapshot);
-            if (isOfTheSnapshot && primaries.TrueForAll(primary => primary.Serves)) return new(prefix, IsRestored: true);
+            var isFromSnapshot = origins[copy].Any(origin => origin.Snapshot == index.Snapshot.Snapshot);
+            if (isFromSnapshot && primaries.TrueForAll(primary => primary.Serves)) return new(prefix, IsRestored: true);
         }
     }
 }

@@ -43,9 +43,9 @@ internal sealed class RepairPlan
     private static IEnumerable<string> LinesOf(DamagedIndex index)
     {
         var snapshotTime = Durations.Day(index.Snapshot.Started);
-        var survivors = index.SurvivingShards.Length == 0 ? "" : "all documents in the other shards, and ";
+        var survivingShardsText = index.SurvivingShards.Length == 0 ? "" : "all documents in the other shards, and ";
         yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {snapshotTime}";
-        yield return $"  keeps   {survivors}the current aliases, settings and mappings";
+        yield return $"  keeps   {survivingShardsText}the current aliases, settings and mappings";
         yield return $"  loses   every write and delete in {index} after {snapshotTime}, permanently";
         if (index.EmptiedShards.Length > 0) yield return "          but writes made since the previous repair attempt began are kept";
 

@@ -47,7 +47,7 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         if (isLostAgain)
         {
             var lost = await LostShards.ReadAsync(context, unfinished.Index, cancellation);
-            if (lost.Searches.Count > 0) return false;
+            if (lost.Diagnoses.Count > 0) return false;
         }
 
         return unfinished.HasReplaced(current);
@@ -61,7 +61,7 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         var unfinished = record.Of(name);
         int[] emptiedShards = unfinished is { IsProved: false } ? unfinished.Emptied : [];
         var lost = await LostShards.ReadAsync(context, name, cancellation);
-        if (lost.Searches.Count == 0 && emptiedShards.Length == 0) return null;
+        if (lost.Diagnoses.Count == 0 && emptiedShards.Length == 0) return null;
 
         var whyRecoverable = lost.WhyStillRecoverable();
         if (whyRecoverable is not null) return new(name, whyRecoverable);

@@ -23,14 +23,14 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
 
     /// <summary>Separates the requested indices that have lost shards from those that need a normal restore.</summary>
     /// <param name="savedRestore">The progress that an interrupted run saved, or null if it saved none.</param>
-    /// <param name="resumes">True if the same restore was started before, even if no progress is saved.</param>
+    /// <param name="isResuming">True if the same restore was started before, even if no progress is saved.</param>
     public static RequestedIndices Split(
         RestoreRequest request,
         RestoreSite target,
         RepairRecord record,
         IReadOnlyList<SnapshotContent> snapshots,
         RestoreRecord? savedRestore = null,
-        bool resumes = false)
+        bool isResuming = false)
     {
         var originalNames = target.Indices.Values.ToDictionary(index => index.Name, IndexNameVariants.OriginalName);
 
@@ -65,7 +65,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
             if (savedRestore is { Indices: null }) return false;
 
             var existing = target.Indices.Values.Where(index => Selects(pattern, index.Name));
-            return existing.Any(index => toRepair.Count > 0 || (resumes && IsOlderThanASnapshot(index, snapshots)));
+            return existing.Any(index => toRepair.Count > 0 || (isResuming && IsOlderThanASnapshot(index, snapshots)));
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class IndexRestore(
         {
             // The restore failed. Delete the indices that it created but could not start, because they would keep the cluster red and block
             // the next Deploy.
-            foreach (var index in await NeverStartedAsync(plan, cancellation))
+            foreach (var index in await FindNeverStartedAsync(plan, cancellation))
                 await client.DeleteIndexAsync(index.As, cancellation);
             throw;
         }
@@ -79,7 +79,7 @@ internal sealed class IndexRestore(
     private async Task RestartUnplaceableAsync(
         RestorePlan plan, Dictionary<string, IndexSettings> settings, CancellationToken cancellation)
     {
-        foreach (var index in await NeverStartedAsync(plan, cancellation))
+        foreach (var index in await FindNeverStartedAsync(plan, cancellation))
         {
             var droppedFilters = plan.Target.UnsatisfiableFilters(settings.GetValueOrDefault(index.As));
             if (droppedFilters.Length == 0) continue;
@@ -127,7 +127,7 @@ internal sealed class IndexRestore(
     /// <summary>
     /// Returns the indices of which no shard ever started. They hold nothing, so they are safe to delete.
     /// </summary>
-    private async Task<List<RestoredIndex>> NeverStartedAsync(RestorePlan plan, CancellationToken cancellation)
+    private async Task<List<RestoredIndex>> FindNeverStartedAsync(RestorePlan plan, CancellationToken cancellation)
     {
         var shards = await client.ShardsAsync(cancellation);
         var primaries = shards.Where(copy => copy.Primary).ToLookup(copy => copy.Index);

@@ -99,7 +99,7 @@ internal sealed class RestoreComparison(
     /// <returns>Null if all candidates have disappeared.</returns>
     private async Task<Result?> VerifyOneOfAsync(
         SnapshotInfo newest,
-        IEnumerable<DrillSubject> candidates,
+        IEnumerable<DrillCandidate> candidates,
         DrillChoice choice,
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
@@ -126,7 +126,7 @@ internal sealed class RestoreComparison(
     }
 
     private async Task<Result> VerifyAsync(
-        SnapshotInfo newest, DrillSubject candidate, IProgress<StageProgress> progress, CancellationToken cancellation)
+        SnapshotInfo newest, DrillCandidate candidate, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var index = candidate.Index;
         if (candidate.Count > IndexDigest.MostDocuments) await RequireDiskSpaceAsync(newest, candidate, cancellation);
@@ -134,7 +134,7 @@ internal sealed class RestoreComparison(
         // If this copy differs from the original, the snapshot may still be intact: the original may have changed since it was taken.
         var restored = await RestoreAndDigestAsync(newest, index, progress, cancellation);
         if (await ReadLiveDigestAsync(index, progress, cancellation) == restored.Digest)
-            return new(newest.Snapshot, index, restored.Digest, restored.Took);
+            return new(newest.Snapshot, index, restored.Digest, restored.Duration);
 
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
@@ -142,10 +142,10 @@ internal sealed class RestoreComparison(
             if (retried is not null) return retried with { DiffersFrom = newest.Snapshot };
         }
 
-        return new(newest.Snapshot, index, restored.Digest, restored.Took) { IsCompared = false };
+        return new(newest.Snapshot, index, restored.Digest, restored.Duration) { IsCompared = false };
     }
 
-    private async Task RequireDiskSpaceAsync(SnapshotInfo snapshot, DrillSubject candidate, CancellationToken cancellation)
+    private async Task RequireDiskSpaceAsync(SnapshotInfo snapshot, DrillCandidate candidate, CancellationToken cancellation)
     {
         var target = await RestoreSite.ReadAsync(client, cancellation);
         var content = (await client.SnapshotContentsAsync(goal.Name, snapshot.Snapshot, cancellation)).Single();
@@ -159,7 +159,7 @@ internal sealed class RestoreComparison(
 
     /// <returns>Null if writes during the snapshot made a comparison impossible.</returns>
     private async Task<Result?> CompareWithNewSnapshotAsync(
-        DrillSubject candidate, IProgress<StageProgress> progress, CancellationToken cancellation)
+        DrillCandidate candidate, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var index = candidate.Index;
         var before = await ReadLiveDigestAsync(index, progress, cancellation);
@@ -198,7 +198,7 @@ internal sealed class RestoreComparison(
         return IndexDigest.ReadUpToAsync(client, index, IndexDigest.MostDocuments, cancellation);
     }
 
-    private async Task<(IndexDigest Digest, TimeSpan Took)> RestoreAndDigestAsync(
+    private async Task<(IndexDigest Digest, TimeSpan Duration)> RestoreAndDigestAsync(
         SnapshotInfo snapshot, string index, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         // Remove the leading dot of a hidden or backing index, so that the restored copy does not look like a system index.
@@ -242,7 +242,7 @@ internal sealed class RestoreComparison(
         /// </summary>
         public bool IsCompared { get; init; } = true;
 
-        public string Proof => this switch
+        public string ComparisonText => this switch
         {
             { IsCompared: false } => "not compared, because the original is written to all the time",
             { LiveCountRange: not null } =>

@@ -29,10 +29,10 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     /// restored user, because it looks up the keys' owners.
     /// </summary>
     /// <param name="savedValidIds">The ids of the keys that were valid before the restore, or null if unknown.</param>
-    /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
+    /// <param name="isFromThisCluster">False when another cluster took the snapshot.</param>
     /// <returns>Warnings.</returns>
     public async Task<List<string>> InvalidateRevivedAsync(
-        string[]? savedValidIds, bool isOfThisCluster, CancellationToken cancellation)
+        string[]? savedValidIds, bool isFromThisCluster, CancellationToken cancellation)
     {
         var validIdsBefore = _validKeyIds ?? savedValidIds;
         var validNow = (await UnmanagedKeysAsync(cancellation)).Where(key => key.IsValidAt(now)).ToList();
@@ -40,13 +40,13 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
 
         // Find the API keys to invalidate again. With this cluster's own snapshot, any key that works now but did not work just before the
         // restore had been revoked.
-        var wereAllRevoked = isOfThisCluster && validIdsBefore is not null;
+        var wereAllRevoked = isFromThisCluster && validIdsBefore is not null;
         var revoked = wereAllRevoked ? revived : await KnownRevokedAsync(revived, cancellation);
         await superuser.InvalidateApiKeysAsync(revoked.ConvertAll(key => key.Id), cancellation);
 
         var lost = (validIdsBefore ?? []).Except(validNow.Select(key => key.Id));
         var warnings = new List<string>();
-        Warn("the snapshot lacks these API keys, so they no longer work and must be created again", lost.Select(NameOfLost));
+        Warn("the snapshot lacks these API keys, so they no longer work and must be created again", lost.Select(LostKeyName));
         Warn("the restore made these revoked API keys valid, so Quorum has invalidated them again", revoked.Select(NameOf));
         Warn(
             "a restore can make revoked API keys valid again. Review these restored keys, and invalidate any that should not work",
@@ -78,7 +78,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     private async Task<List<ApiKeyInfo>> UnmanagedKeysAsync(CancellationToken cancellation) =>
         [.. (await superuser.ApiKeysAsync(cancellation)).Where(key => AccountKeys.AccountOf(key) is null)];
 
-    private string NameOfLost(string id) => _keysBeforeRestore.Where(key => key.Id == id).Select(NameOf).FirstOrDefault(id);
+    private string LostKeyName(string id) => _keysBeforeRestore.Where(key => key.Id == id).Select(NameOf).FirstOrDefault(id);
 
     private static string NameOf(ApiKeyInfo key) => $"{key.Name} (id {key.Id}, owned by Elasticsearch user {key.Username})";
 }

@@ -104,12 +104,12 @@ internal sealed class RestoredLogins(
     }
 
     /// <summary>Makes Elasticsearch's users match the logins in SSM again, after a restore has reverted the security index.</summary>
-    /// <param name="isOfThisCluster">False when another cluster took the snapshot. That cluster's logins then get new passwords.</param>
+    /// <param name="isFromThisCluster">False when another cluster took the snapshot. That cluster's logins then get new passwords.</param>
     /// <param name="isOlderThanSnapshot">Tests whether a password in SSM predates the snapshot. A person may have changed such a password
     /// since, so it is not reapplied.</param>
     /// <returns>Warnings.</returns>
     public async Task<IReadOnlyList<string>> ReapplyAsync(
-        bool isOfThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
+        bool isFromThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
         var accounts = new ClusterAccounts(store, names, _admin);
         var loginParameters = await store.NamesAsync(names.Logins, cancellation);
@@ -117,13 +117,13 @@ internal sealed class RestoredLogins(
         var unknownAccounts = restored.Where(account => !loginParameters.Contains(names.Login(account.Name))).ToList();
 
         var warnings = new List<string>();
-        var people = isOfThisCluster ? await UsersWithOwnPasswordAsync(isOlderThanSnapshot, cancellation) : [];
-        if (people.Count > 0)
+        var ownPasswordUsers = isFromThisCluster ? await UsersWithOwnPasswordAsync(isOlderThanSnapshot, cancellation) : [];
+        if (ownPasswordUsers.Count > 0)
             warnings.Add(
-                $"tell these people to log in with their password from the time of the snapshot: {Words.List(people)} "
+                $"tell these people to log in with their password from the time of the snapshot: {Words.List(ownPasswordUsers)} "
                 + "(Quorum adds -a or -b to each person's user name)");
 
-        var missing = await ReapplyUsersAsync(accounts.Keys, people, cancellation);
+        var missing = await ReapplyUsersAsync(accounts.Keys, ownPasswordUsers, cancellation);
         if (missing.Count > 0)
             warnings.Add(
                 $"the restore deleted the users {Words.List(missing)}, because the snapshot lacks them. NAME-a and NAME-b belong to "
@@ -132,7 +132,7 @@ internal sealed class RestoredLogins(
         // would have deleted that password too.
         var remainingAccounts = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
         foreach (var unknownAccount in unknownAccounts.ExceptBy(remainingAccounts, account => account.Name))
-            warnings.Add(await HandleUnknownAccountAsync(accounts, unknownAccount, isOfThisCluster, cancellation));
+            warnings.Add(await HandleUnknownAccountAsync(accounts, unknownAccount, isFromThisCluster, cancellation));
 
         // Disable the accounts that SSM marks as disabled. The cluster's own state from before the restore cannot be used for this, because
         // the security index may have been lost, or already overwritten by an interrupted run.
@@ -149,12 +149,12 @@ internal sealed class RestoredLogins(
     /// </summary>
     /// <returns>A message that reports what happened to the login.</returns>
     private static async Task<string> HandleUnknownAccountAsync(
-        ClusterAccounts accounts, Account unknownAccount, bool isOfThisCluster, CancellationToken cancellation)
+        ClusterAccounts accounts, Account unknownAccount, bool isFromThisCluster, CancellationToken cancellation)
     {
-        if (isOfThisCluster || unknownAccount.IsDisabled)
+        if (isFromThisCluster || unknownAccount.IsDisabled)
         {
             await accounts.RemoveAsync(unknownAccount.Name, cancellation);
-            var explanation = isOfThisCluster ? "removed from this cluster after the snapshot" : "disabled in the other cluster";
+            var explanation = isFromThisCluster ? "removed from this cluster after the snapshot" : "disabled in the other cluster";
             return $"the login {unknownAccount.Name} was not restored, because it had been {explanation}";
         }
 
@@ -172,20 +172,21 @@ internal sealed class RestoredLogins(
     /// </summary>
     private async Task<List<string>> UsersWithOwnPasswordAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
-        var people = new List<string>();
+        var ownPasswordUsers = new List<string>();
         foreach (var user in await ReadManagedUsersAsync(cancellation))
         {
             var isPerson = ClusterAccounts.Of([user]) is [{ OwnsPassword: true } or { IsReader: true, Declared: false }];
-            if (isPerson && await isOlderThanSnapshot(names.UserPassword(user.Username))) people.Add(user.Username);
+            if (isPerson && await isOlderThanSnapshot(names.UserPassword(user.Username))) ownPasswordUsers.Add(user.Username);
         }
 
-        return people;
+        return ownPasswordUsers;
     }
 
     /// <summary>Recreates the users and roles that Quorum manages after a restore, and resets each password to its value in SSM.</summary>
-    /// <param name="people">The users whose password is not reset, because they may have chosen it themselves.</param>
+    /// <param name="ownPasswordUsers">The users whose password is not reset, because they may have chosen it themselves.</param>
     /// <returns>The users that the restore deleted and that Quorum could not recreate, which can happen after an interrupted run.</returns>
-    private async Task<IReadOnlyList<string>> ReapplyUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
+    private async Task<IReadOnlyList<string>> ReapplyUsersAsync(
+        AccountKeys keys, List<string> ownPasswordUsers, CancellationToken cancellation)
     {
         await ReapplyRolesAsync(cancellation);
 
@@ -204,7 +205,7 @@ internal sealed class RestoredLogins(
 
             var password = await store.ReadAsync(parameter, cancellation);
             if (password is null) retired.Add(user.Username);
-            else if (people.Contains(user.Username)) await _admin.PutUserAsync(user, password: null, cancellation);
+            else if (ownPasswordUsers.Contains(user.Username)) await _admin.PutUserAsync(user, password: null, cancellation);
             else await _admin.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
         }
 

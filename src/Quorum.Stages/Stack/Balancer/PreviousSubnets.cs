@@ -48,7 +48,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
 
     private bool CanBeRemoved => _subnetsToRemove.Length > 0 && _whyNotRemovable is null;
 
-    private BalancerClient Client => new(stack.Clients.CreateSignedClient, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
+    private BalancerClient Client =>
+        new(stack.Clients.CreateSignedClient, stack.Clients.CreateWriteClient, stack.Clients.Ec2, cancellation);
 
     /// <summary>
     /// Finds the load balancer's subnets in zones that the cluster is leaving. Queries AWS only if the Pulumi state shows a load balancer
@@ -75,7 +76,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         stack.Log.Report(BalancerGuard.Name, "leaving the previous zone", Words.List(_subnetsToRemove));
         // The next call changes the load balancer without Pulumi. First mark it as outdated in the Pulumi state, so that the next run
         // refreshes it if this process is killed.
-        await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
+        await stack.SaveRepairNoteAsync([], [_balancer!.Urn], cancellation);
         _whyNotRemovable = await AwsFailures.OrElse(DescribeFailure, () => RemoveAsync(clock));
         await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(adopted: []);
         return _whyNotRemovable is null;

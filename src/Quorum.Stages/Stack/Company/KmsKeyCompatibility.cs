@@ -87,7 +87,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grantAdvice, "ami-key"));
     }
 
-    private async Task<List<string>> CheckAutoScalingAsync(string key, WrittenKeyPolicy? policy)
+    private async Task<List<string>> CheckAutoScalingAsync(string key, KeyPolicyDocument? policy)
     {
         var role = config.AutoScalingRole;
         var refusal = $"{key} cannot be used by {AutoScalingDeniedText}";
@@ -98,7 +98,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     }
 
     private static string[] MissingPermissions(
-        WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
+        KeyPolicyDocument policy, Statement needed, string caller, string? logGroup, string refusal) =>
         policy.MissingActions(needed, caller, logGroup) is [_, ..] actions
             ? [$"{refusal}: the key policy lacks {Words.List(actions)} (Sid {needed.Because} in the policy that Quorum recommends)"]
             : [];
@@ -121,17 +121,17 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     private async Task<string?> CustomerManagedKeyArnAsync(string id)
     {
         if (id.EndsWith(AwsManagedKey, StringComparison.Ordinal)) return null;
-        if (IsOfAnotherAccount(id)) return id;
+        if (IsInAnotherAccount(id)) return id;
 
         var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;
         return key.KeyManager == KeyManagerType.AWS ? null : key.Arn;
     }
 
-    private bool IsOfAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
+    private bool IsInAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
 
     /// <returns>Null if another account owns the key, because KMS does not show key policies across accounts.</returns>
-    private async Task<WrittenKeyPolicy?> PolicyOfAsync(string key) =>
-        IsOfAnotherAccount(key) ? null : new((await kms().GetKeyPolicyAsync(key, "default", cancellation)).Policy);
+    private async Task<KeyPolicyDocument?> PolicyOfAsync(string key) =>
+        IsInAnotherAccount(key) ? null : new((await kms().GetKeyPolicyAsync(key, "default", cancellation)).Policy);
 
     private async Task<bool> HasGrantAsync(string key, string role)
     {

@@ -12,7 +12,7 @@ namespace Quorum.Provisioning.Plan;
 /// <summary>Counts what AWS bills for in a Pulumi stack, such as instances, volumes and NAT gateways.</summary>
 public static partial class BilledItems
 {
-    private const int FreeIops = 3000, FreeMiBs = 125, MetricsOfDetailedMonitoring = 7;
+    private const int FreeIops = 3000, FreeMiBPerSecond = 125, MetricsOfDetailedMonitoring = 7;
 
     /// <summary>Formats the monthly cost, using the built-in price table for us-east-1.</summary>
     public static string Render(ResourceGraph graph) => Bill.Render(graph, Prices.BuiltIn);
@@ -39,7 +39,7 @@ public static partial class BilledItems
             new("IOPS above the gp3 baseline", TotalAboveBaseline(FreeIops, "iops"), [Product.VolumeIops], NameStartsWithUnit: true),
             new(
                 "MiB/s above the gp3 baseline",
-                TotalAboveBaseline(FreeMiBs, "throughput"),
+                TotalAboveBaseline(FreeMiBPerSecond, "throughput"),
                 [Product.VolumeThroughput],
                 NameStartsWithUnit: true),
             new("NAT gateway", Count("aws:ec2/natGateway:NatGateway"), [Product.NatGateway]),

@@ -58,7 +58,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// <summary>Whether the plan changes the stack's outputs, which the later stages read.</summary>
     internal bool ChangesOutputs => Before is null || !JsonElement.DeepEquals(Before.Outputs, Graph.Outputs);
 
-    internal IEnumerable<string> BrokenPolicies =>
+    internal IEnumerable<string> PolicyWarnings =>
         Findings.Select(finding => $"Infrastructure warning: {finding}. Check your InfraOptions and any code that you added in infra/.");
 
     private ResourceGraph? Before { get; init; }
@@ -83,7 +83,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             .Append('\n');
         const string policyExplanation = "These are Quorum's rules for a stack, e.g. nothing is public and everything is encrypted.";
         if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken. {policyExplanation}\n");
-        foreach (var line in BrokenPolicies) text.Append($"{line}\n");
+        foreach (var line in PolicyWarnings) text.Append($"{line}\n");
         return text.ToString();
     }
 

@@ -25,7 +25,7 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     {
         var listing = queriesAccount ? await account.ListAsync(cancellation) : null;
         var resources = listing is { IsOfARelease: false }
-            ? [.. listing.Resources.Select(entry => entry.Resource).Where(IsOwn).DistinctBy(resource => resource.Urn)]
+            ? [.. listing.Resources.Select(entry => entry.Resource).Where(IsInThisStack).DistinctBy(resource => resource.Urn)]
             : await LegacyKeptResourcesAsync();
         return resources.Count == 0 ? StackState.Missing : new(StackState.Missing.Graph with { Resources = resources }, []);
     }
@@ -54,7 +54,8 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
         }
     }
 
-    private bool IsOwn(GraphResource resource) => resource.Urn.StartsWith($"urn:pulumi:{settings.Profile}::", StringComparison.Ordinal);
+    private bool IsInThisStack(GraphResource resource) =>
+        resource.Urn.StartsWith($"urn:pulumi:{settings.Profile}::", StringComparison.Ordinal);
 
     private async Task<List<GraphResource>> LegacyKeptResourcesAsync()
     {

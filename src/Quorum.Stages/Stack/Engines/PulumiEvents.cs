@@ -56,9 +56,9 @@ internal sealed class PulumiEvents
     public void Add(EngineEvent engineEvent)
     {
         if (engineEvent.ResourcePreEvent?.Metadata is { } step && IsChange(step.Op)) AddStep(step);
-        if (engineEvent.ResourcePreEvent?.Metadata is { Op: OperationType.Create } create && CreatedBy(create) is { } wanted)
+        if (engineEvent.ResourcePreEvent?.Metadata is { Op: OperationType.Create } create && CreatedResourceOf(create) is { } wanted)
             _creates.Enqueue(wanted);
-        if (CreatedBy(engineEvent.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
+        if (CreatedResourceOf(engineEvent.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
         if (engineEvent.ResourceOperationFailedEvent?.Metadata is { Op: OperationType.Delete } delete) _failedDeletes.Enqueue(delete.Urn);
         if (engineEvent.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
 
@@ -136,7 +136,7 @@ internal sealed class PulumiEvents
         _ => $"{value}" is "" ? [] : [$"{path}={value}"],
     };
 
-    private static GraphResource? CreatedBy(StepEventMetadata? step) =>
+    private static GraphResource? CreatedResourceOf(StepEventMetadata? step) =>
         step is { Op: OperationType.Create or OperationType.CreateReplacement, New: { Custom: true } state }
             ? ResourceOf(step, state)
             : null;

@@ -12,9 +12,13 @@ namespace Quorum.Stack.Finding;
 /// Looks up one resource in AWS. Most calls send signed requests without the AWS SDK, because a NuGet feed may lack the SDK package for the
 /// service.
 /// </summary>
-/// <param name="clientOf">Creates an HTTP client that sends signed requests to the given AWS service.</param>
+/// <param name="createSignedClient">Creates an HTTP client that sends signed requests to the given AWS service.</param>
 internal sealed class Lookup(
-    Func<string, HttpClient> clientOf, Func<IAmazonKeyManagementService> kms, string account, string region, CancellationToken cancellation)
+    Func<string, HttpClient> createSignedClient,
+    Func<IAmazonKeyManagementService> kms,
+    string account,
+    string region,
+    CancellationToken cancellation)
 {
     private const string AnyProtocol = "-1";
 
@@ -122,7 +126,7 @@ internal sealed class Lookup(
     {
         if (zone.Input("vpcs") is not { ValueKind: JsonValueKind.Array } vpcs || vpcs.GetArrayLength() == 0) return LookupResult.Unknown;
 
-        using var http = clientOf("route53");
+        using var http = createSignedClient("route53");
         var path = $"2013-04-01/hostedzonesbyvpc?vpcid={Uri.EscapeDataString($"{vpcs[0].GetProperty("vpcId")}")}&vpcregion={region}";
         var all = new List<XElement>();
         for (var pageQuery = ""; pageQuery is not null;)
@@ -187,7 +191,7 @@ internal sealed class Lookup(
         foreach (var (position, (name, value)) in filters.Index())
             (fields[$"Filter.{position + 1}.Name"], fields[$"Filter.{position + 1}.Value.1"]) = (name, value);
 
-        using var http = clientOf("ec2");
+        using var http = createSignedClient("ec2");
         var items = new List<XElement>();
         while (true)
         {
@@ -202,7 +206,7 @@ internal sealed class Lookup(
 
     private async Task<IEnumerable<XElement>> FindBalancerResourceAsync(string kind, string field, string value)
     {
-        using var http = clientOf("elasticloadbalancing");
+        using var http = createSignedClient("elasticloadbalancing");
         using var form = new FormUrlEncodedContent([new("Action", $"Describe{kind}s"), new("Version", "2015-12-01"), new(field, value)]);
         try
         {

@@ -11,7 +11,7 @@ internal static class CoordinationChecks
 {
     private const string Enable = "cluster.routing.allocation.enable";
 
-    private static string DeployClearsIt => $"An interrupted run left this behind. To clear it, run {Advice.Deploy}";
+    private static string DeployToClearAdvice => $"An interrupted run left this behind. To clear it, run {Advice.Deploy}";
 
     /// <summary>A task that waits longer than this in the master's queue fails the check.</summary>
     private static readonly TimeSpan MaxPendingTask = TimeSpan.FromSeconds(30);
@@ -31,12 +31,12 @@ internal static class CoordinationChecks
             (seen, expected) => seen.Nodes.Judge(nodes =>
                 seen.Coordination.Judge(voting => Voters(nodes, voting.LastCommitted, expected)))),
         new("no-voting-exclusions",
-            DeployClearsIt,
+            DeployToClearAdvice,
             (seen, _) => seen.Coordination.Judge(voting => Of(
                 [.. RemovalMarks.OwnNames(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
                 PassMessage("no exclusions", voting.Exclusions)))),
         new("no-shutdown-records",
-            DeployClearsIt,
+            DeployToClearAdvice,
             (seen, _) => seen.Shutdowns.Judge(records => Of(
                 [.. records.Where(IsOurs).Select(record => DescribeShutdown(record, seen))],
                 PassMessage("no records", records.Select(record => DescribeShutdown(record, seen)))))),
@@ -68,12 +68,12 @@ internal static class CoordinationChecks
     {
         const string exclude = ElasticsearchClient.ExcludedNames;
         var drained = string.Join(',', RemovalMarks.OwnNames((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
-        List<string> left = [];
-        if (settings.Persistent.GetValueOrDefault(Enable) == "primaries") left.Add($"persistent {Enable} = primaries");
-        if (drained.Length > 0) left.Add($"{exclude} = {drained}");
+        List<string> leftovers = [];
+        if (settings.Persistent.GetValueOrDefault(Enable) == "primaries") leftovers.Add($"persistent {Enable} = primaries");
+        if (drained.Length > 0) leftovers.Add($"{exclude} = {drained}");
         var routing = settings.Persistent.Keys.Union(settings.Transient.Keys)
             .Where(name => name.StartsWith("cluster.routing.", StringComparison.Ordinal));
-        return Of(left, PassMessage("no temporary settings", routing.Select(name => $"{name} = {settings.Given(name)}")));
+        return Of(leftovers, PassMessage("no temporary settings", routing.Select(name => $"{name} = {settings.Given(name)}")));
     }
 
     private static string PassMessage(string noneText, IEnumerable<string> others) =>

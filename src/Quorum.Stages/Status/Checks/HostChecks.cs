@@ -110,13 +110,13 @@ internal static class HostChecks
     // that the value is high enough, unless it skips the bootstrap checks (for example, when it listens only on loopback).
     private static Finding MaxMapCount(IReadOnlyList<NodeInfo> nodes)
     {
-        var unproven = nodes.FirstOrDefault(node =>
+        var unverifiableNode = nodes.FirstOrDefault(node =>
             node.Settings.GetValueOrDefault("discovery.type") == "single-node"
             || !IPAddress.TryParse(node.Ip, out var ip)
             || IPAddress.IsLoopback(ip));
-        return unproven is null
+        return unverifiableNode is null
             ? Pass($"at least {RequiredMapCount} on every node: Elasticsearch's bootstrap check passed")
-            : Skip($"cannot be verified on {unproven.Name}: Elasticsearch skips its bootstrap checks "
+            : Skip($"cannot be verified on {unverifiableNode.Name}: Elasticsearch skips its bootstrap checks "
                 + "when a node listens only on loopback or uses single-node discovery");
     }
 

@@ -73,7 +73,7 @@ internal static class MoveTests
 
         await using var old = new OldNode(lab)
         {
-            BeforeStart = container => AmazonsModule.AddAsync(container, version, lab.PathOf(container))
+            BeforeStart = container => AmazonSettingModule.AddAsync(container, version, lab.PathOf(container))
         };
         await old.StartAsync(await TestImages.OfVersionAsync(version, lab.Cancellation));
         using var newCluster = await PlainClient.OpenAsync(lab, 0);

@@ -25,7 +25,7 @@ internal static partial class ShipperEndToEnd
     private static async Task<EndToEndResult> ReplayAsync(Lab lab)
     {
         var page = new Page("docs/guides/log-shippers.md");
-        var stream = FilebeatsIndex.Match(page.Files["filebeat.yml"]).Value;
+        var stream = FilebeatIndexPattern.Match(page.Files["filebeat.yml"]).Value;
 
         // The test nodes lack Elastic's built-in index template for logs-*-*.
         await lab.SendAsync("PUT", "/_index_template/streams", """{"index_patterns":["logs-*-*"],"data_stream":{}}""");
@@ -128,5 +128,5 @@ internal static partial class ShipperEndToEnd
     }
 
     [GeneratedRegex(@"(?<=  index: )\S+")]
-    private static partial Regex FilebeatsIndex { get; }
+    private static partial Regex FilebeatIndexPattern { get; }
 }

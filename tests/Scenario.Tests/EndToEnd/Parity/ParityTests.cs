@@ -44,8 +44,8 @@ internal static class ParityTests
         var unsupported = await ParityRun.RunAsync(comparison, [.. routes]);
 
         var counts = ParityRun.SummarizeVerdicts(comparison.Findings);
-        var faults = comparison.Findings.Where(finding => finding.IsMismatch).OrderBy(finding => finding.Verdict).ToList();
-        Require(faults.Count == 0, $"{counts}. The first:\n{string.Join('\n', faults.Take(MaxShown))}");
+        var mismatches = comparison.Findings.Where(finding => finding.IsMismatch).OrderBy(finding => finding.Verdict).ToList();
+        Require(mismatches.Count == 0, $"{counts}. The first:\n{string.Join('\n', mismatches.Take(MaxShown))}");
 
         var notCompared =
             $"Not compared, because the test nodes lack them: {(unsupported is [] ? "none" : string.Join(", ", unsupported))}";

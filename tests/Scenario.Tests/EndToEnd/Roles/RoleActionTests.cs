@@ -20,16 +20,16 @@ internal static class RoleActionTests
     {
         await using var node = await UserRequests.OpenAsync(lab);
         var actions = await NodeActions.ListAsync(lab);
-        var holders = await RoleUsersAsync(node);
+        var roleUsers = await RoleUsersAsync(node);
 
         foreach (var role in ReleasedRoles.All)
             await node.MustSendAsync(UserRequests.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
         await node.UserAsync(Account.Application("till").WithPermissions(ApplicationRights.Wide));
-        var before = await GrantsAsync(node, holders, actions);
+        var before = await GrantsAsync(node, roleUsers, actions);
 
         await lab.MustDeployAsync();
         await node.UserAsync(Account.Application("till").WithPermissions(ApplicationRights.Narrow));
-        var after = await GrantsAsync(node, holders, actions);
+        var after = await GrantsAsync(node, roleUsers, actions);
 
         // The list covers all Elasticsearch versions, so it includes actions that these nodes lack.
         var known = actions.Select(action => action.Name).ToHashSet();
@@ -38,32 +38,37 @@ internal static class RoleActionTests
         string[] differences = [.. Describe("may also", after.Except(listed)), .. Describe("may not", listed.Except(after))];
         Require(differences.Length == 0, $"the roles differ from {ActionList.File}:\n{string.Join('\n', differences)}");
 
-        var counts = holders.Select(holder => $"{holder.Role} {Count(before, holder)} → {Count(after, holder)}");
+        var counts = roleUsers.Select(roleUser => $"{roleUser.Role} {Count(before, roleUser)} → {Count(after, roleUser)}");
         return new($"of the {actions.Count} actions of {lab.Settings.ElasticsearchVersion}: {string.Join(", ", counts)}");
     }
 
     private static async Task<List<RoleUser>> RoleUsersAsync(UserRequests node)
     {
-        var holders = new List<RoleUser>();
-        foreach (var (use, _) in ClusterRoles.All) holders.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
+        var roleUsers = new List<RoleUser>();
+        foreach (var (use, _) in ClusterRoles.All) roleUsers.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
 
         var rolloverAccount = Account.Application("diary").WithPermissions(ApplicationRights.Rollover);
-        holders.Add(new("application", await node.UserAsync(Account.Application("till")), "till-1"));
-        holders.Add(new("rollover", await node.UserAsync(rolloverAccount), "diary-1"));
-        holders.Add(new("reader", await node.UserAsync(Account.Reader("rita", ["till-*"])), "till-1"));
-        holders.Add(new("shipper", await node.UserAsync(Account.Shipper("courier", ["events-*"])), "events-1"));
-        holders.Add(new("monitoring", await node.UserAsync(Account.Monitoring("gauge")), "till-1"));
-        return holders;
+        roleUsers.Add(new("application", await node.UserAsync(Account.Application("till")), "till-1"));
+        roleUsers.Add(new("rollover", await node.UserAsync(rolloverAccount), "diary-1"));
+        roleUsers.Add(new("reader", await node.UserAsync(Account.Reader("rita", ["till-*"])), "till-1"));
+        roleUsers.Add(new("shipper", await node.UserAsync(Account.Shipper("courier", ["events-*"])), "events-1"));
+        roleUsers.Add(new("monitoring", await node.UserAsync(Account.Monitoring("gauge")), "till-1"));
+        return roleUsers;
     }
 
-    private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<RoleUser> holders, IReadOnlyList<NodeAction> actions)
+    private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<RoleUser> roleUsers, IReadOnlyList<NodeAction> actions)
     {
         var clusterActions = actions.Where(action => action.IsOfCluster).ToList();
         var indexActions = actions.Where(action => !action.IsOfCluster).ToList();
         var grants = new List<Grant>();
-        foreach (var holder in holders)
+        foreach (var roleUser in roleUsers)
         {
-            var indices = new Dictionary<string, string> { ["own"] = holder.OwnIndex, ["other"] = "billing-1", ["system"] = ".security-7" };
+            var indices = new Dictionary<string, string>
+            {
+                ["own"] = roleUser.OwnIndex,
+                ["other"] = "billing-1",
+                ["system"] = ".security-7"
+            };
             var request = JsonSerializer.Serialize(new
             {
                 cluster = PrivilegeNames(clusterActions),
@@ -72,13 +77,13 @@ internal static class RoleActionTests
                     new { names = indices.Values, privileges = PrivilegeNames(indexActions), allow_restricted_indices = true }
                 },
             });
-            var answer = await node.MustSendAsync(holder.User, $"POST /_security/user/_has_privileges {request}");
+            var answer = await node.MustSendAsync(roleUser.User, $"POST /_security/user/_has_privileges {request}");
 
             grants.AddRange(
-                AllowedActions(clusterActions, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
+                AllowedActions(clusterActions, answer["cluster"]!).Select(action => new Grant(roleUser.Role, Grant.Cluster, action)));
             foreach (var (scope, index) in indices)
                 grants.AddRange(
-                    AllowedActions(indexActions, answer["index"]![index]!).Select(action => new Grant(holder.Role, scope, action)));
+                    AllowedActions(indexActions, answer["index"]![index]!).Select(action => new Grant(roleUser.Role, scope, action)));
         }
         return grants;
     }
@@ -98,6 +103,6 @@ internal static class RoleActionTests
         group grant.Action by (grant.Role, grant.Scope) into actions
         select $"{actions.Key.Role}@{actions.Key.Scope} {verb}: {string.Join(' ', actions)}";
 
-    private static int Count(List<Grant> grants, RoleUser holder) =>
-        grants.Where(grant => grant.Role == holder.Role).DistinctBy(grant => grant.Action).Count();
+    private static int Count(List<Grant> grants, RoleUser roleUser) =>
+        grants.Where(grant => grant.Role == roleUser.Role).DistinctBy(grant => grant.Action).Count();
 }

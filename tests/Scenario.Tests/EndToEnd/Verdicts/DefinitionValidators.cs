@@ -26,7 +26,7 @@ internal sealed class DefinitionValidators(
     /// </summary>
     private const string RejectedSetting = $"cluster.remote.{Name}.proxy_address";
 
-    public async Task<(string? Verdict, ChangeSet? Changes)> PlanAsync(
+    public async Task<(string? Rejection, ChangeSet? Changes)> PlanAsync(
         ClusterContent content, params (string Path, JsonObject Body)[] files)
     {
         var root = Directory.CreateTempSubdirectory("quorum-verdicts-");
@@ -59,17 +59,17 @@ internal sealed class DefinitionValidators(
     public async Task<string?> ValidateOnNodeAsync(params (Kind Kind, JsonObject Body)[] definitions)
     {
         var stored = new Stack<Kind>();
-        string? verdict = null;
+        string? rejection = null;
         foreach (var (kind, body) in definitions)
         {
-            verdict = await PutAsync(new Id(kind, Name).Path, body);
-            if (verdict is not null) break;
+            rejection = await PutAsync(new Id(kind, Name).Path, body);
+            if (rejection is not null) break;
 
             stored.Push(kind);
         }
 
         await DeleteAsync([.. stored]);
-        return verdict;
+        return rejection;
     }
 
     /// <summary>Has the node validate the settings. The request is built to fail, so no generated setting takes effect.</summary>
@@ -80,9 +80,9 @@ internal sealed class DefinitionValidators(
             ["transient"] = settings.DeepClone(),
             ["persistent"] = new JsonObject { [RejectedSetting] = "127.0.0.1:1" },
         };
-        var verdict = await PutAsync(Kind.Setting.Api, request);
-        Require(verdict is not null, $"the node has accepted {RejectedSetting} without its mode");
-        return verdict!.Contains(RejectedSetting, StringComparison.Ordinal) ? null : verdict;
+        var rejection = await PutAsync(Kind.Setting.Api, request);
+        Require(rejection is not null, $"the node has accepted {RejectedSetting} without its mode");
+        return rejection!.Contains(RejectedSetting, StringComparison.Ordinal) ? null : rejection;
     }
 
     /// <summary>

@@ -8,7 +8,7 @@ internal static class VerdictTests
 {
     private const int Seed = 1, Rounds = 40;
 
-    public static readonly EndToEndTest SameAsTheNode =
+    public static readonly EndToEndTest EndToEndCase =
         new("verdicts", "Plan accepts a generated definition just if a node does", CompareAsync);
 
     private static async Task<EndToEndResult> CompareAsync(Lab lab)

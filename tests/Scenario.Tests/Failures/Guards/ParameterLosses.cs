@@ -93,13 +93,13 @@ internal static partial class ParameterLosses
     private static async Task RunAsync(Lab lab, string name, SortedDictionary<string, string> before)
     {
         await DeleteAsync(lab, name);
-        var followed = await new SimulatedOperator(lab, StatusOnlyScenario).FollowAdviceAsync();
-        var phase = $"after {string.Join(" → ", followed)}";
+        var followedCommands = await new SimulatedOperator(lab, StatusOnlyScenario).FollowAdviceAsync();
+        var phase = $"after {string.Join(" → ", followedCommands)}";
         await RequireHealthyAsync(lab, phase);
 
         var after = await ValuesAsync(lab);
         var isNew = after.TryGetValue(name, out var value) && value != before[name];
-        var usedAllow = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
+        var usedAllow = followedCommands.Any(command => command.Contains("--allow", StringComparison.Ordinal));
         Require(!isNew || usedAllow || !KeyMaterialPattern.IsMatch(name), $"{phase}, it has an invented value");
 
         // Quorum does not recreate the CA's key, because the manual allows deleting it. Restore the key, so that only one parameter is

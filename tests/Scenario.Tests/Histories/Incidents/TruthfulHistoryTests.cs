@@ -104,10 +104,12 @@ public sealed class TruthfulHistoryTests : IncidentScenario
             var newHistoryLines = history[..history.IndexOf(earlierHistory, StringComparison.Ordinal)].Split('\n');
             foreach (var (aspect, value) in await ActualCluster.ReadAsync(Lab))
             {
-                var claim = newHistoryLines.LastOrDefault(aspect.IsNamedIn) ?? "not applied";
-                if (claim.Contains("possibly applied")) continue;
+                var historyLine = newHistoryLines.LastOrDefault(aspect.IsNamedIn) ?? "not applied";
+                if (historyLine.Contains("possibly applied")) continue;
 
-                Assert.True(claim.Contains("not applied") == (value == before[aspect]), $"Write {write}: {aspect} is {value}.\n{history}");
+                Assert.True(
+                    historyLine.Contains("not applied") == (value == before[aspect]),
+                    $"Write {write}: {aspect} is {value}.\n{history}");
             }
         }
     }

@@ -62,7 +62,7 @@ public sealed class ForeignChangeTests : CompanyScenario
     {
         ChangeOutsideStack(LiveResource("es-b1-data"), AddForeignTag);
         ChangeOutsideStack(LiveResource("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
-        new VolumeByHand(Lab, "es-a1").Delete();
+        new ManualVolumeChanges(Lab, "es-a1").Delete();
         Set("ignoreTags", ignoreTags);
 
         Assert.Contains("the data of es-a1 is lost", await RunInWorkflowAsync("Plan"));

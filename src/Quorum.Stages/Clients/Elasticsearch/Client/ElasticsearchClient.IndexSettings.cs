@@ -19,11 +19,11 @@ public sealed partial class ElasticsearchClient
         var dottedRead = GetAsync<WireDottedState>(DottedIndicesPath, cancellation);
         await Task.WhenAll(undottedRead, dottedRead);
 
-        var plain = await undottedRead;
+        var undotted = await undottedRead;
         var dotted = (await dottedRead).Metadata?.Indices ?? [];
         return
         [
-            .. plain.UnionBy(dotted, index => index.Key)
+            .. undotted.UnionBy(dotted, index => index.Key)
                 .Select(index => new IndexSettings(index.Key, Flat(index.Value.Settings)))
                 .OrderBy(index => index.Name, StringComparer.Ordinal),
         ];

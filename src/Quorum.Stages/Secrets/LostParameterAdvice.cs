@@ -7,7 +7,7 @@ using Quorum.Running;
 namespace Quorum.Secrets;
 
 /// <summary>Reports lost SSM parameters and recommends the command that restores them.</summary>
-internal static class LossAdvice
+internal static class LostParameterAdvice
 {
     private const int MaxShown = 4;
 

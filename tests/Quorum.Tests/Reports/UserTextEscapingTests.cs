@@ -7,7 +7,7 @@ namespace Quorum.Tests.Reports;
 /// <summary>
 /// Tests that user-supplied text cannot act as a GitHub Actions command or as Markdown, and that long error lists are truncated.
 /// </summary>
-public sealed class UsersTextTests
+public sealed class UserTextEscapingTests
 {
     private readonly StringWriter _log = new();
 

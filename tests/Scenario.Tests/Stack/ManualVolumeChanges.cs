@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Resources;
 namespace Quorum.Scenarios.Stack;
 
 /// <summary>Simulates manual changes to a slot's volume in the EC2 console.</summary>
-internal sealed class VolumeByHand(Lab lab, string slot)
+internal sealed class ManualVolumeChanges(Lab lab, string slot)
 {
     private Inventory Inventory => lab.World.Get<Inventory>();
 

@@ -7,7 +7,7 @@ namespace Quorum.Cluster.Slots;
 /// Parses a build parameter that lists slot names. The names are validated here rather than at startup, because the valid names must first
 /// be read from the Pulumi stack.
 /// </summary>
-internal static class NamedSlots
+internal static class SlotListParser
 {
     /// <param name="slotList">Slot names, separated by + or a comma.</param>
     /// <exception cref="InputException">A name does not match any slot.</exception>

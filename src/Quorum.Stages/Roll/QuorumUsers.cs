@@ -9,7 +9,7 @@ namespace Quorum.Roll;
 /// <summary>
 /// Creates Quorum's own users and roles. This happens before the roll if the cluster responds, and otherwise after the roll.
 /// </summary>
-internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgress> progress)
+internal sealed class QuorumUsers(ProvisionedCluster cluster, IProgress<StageProgress> progress)
 {
     private const string FactName = "Users";
 

@@ -9,7 +9,7 @@ namespace Quorum.Stack.Company;
 /// Searches a KMS key policy for statements that allow a caller. This is not a full IAM evaluation: Deny statements are ignored, and only
 /// conditions on the caller and the log group are evaluated.
 /// </summary>
-internal sealed class WrittenKeyPolicy(string json)
+internal sealed class KeyPolicyDocument(string json)
 {
     private readonly List<JsonNode> _allowStatements =
         [.. Items(JsonNode.Parse(json)!["Statement"]).Where(statement => $"{statement["Effect"]}" == "Allow")];

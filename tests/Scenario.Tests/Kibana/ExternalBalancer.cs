@@ -4,13 +4,13 @@ using Quorum.LocalCloud.Apply;
 namespace Quorum.Scenarios.Kibana;
 
 /// <summary>A load balancer that another stack in the same account has created.</summary>
-internal sealed class TeamsBalancer(Lab lab)
+internal sealed class ExternalBalancer(Lab lab)
 {
     public const string Name = "tools", GroupArn = $"{ArnPrefix}targetgroup/{Name}/0123456789abcdef";
 
     private const string ArnPrefix = "arn:aws:elasticloadbalancing:eu-central-1:000000000000:";
 
-    public void Make(string securityGroup = "sg-clients-id")
+    public void Create(string securityGroup = "sg-clients-id")
     {
         var healthCheck = new { path = "/api/status" };
         var defaultActions = new[] { new { type = "forward", targetGroupArn = GroupArn } };

@@ -8,7 +8,7 @@ namespace Quorum.Scenarios.Moving;
 /// Checks the first property of a move: every index and alias returns the same results on the new cluster as on the old cluster.
 /// </summary>
 /// <param name="prefix">The prefix of the names to compare.</param>
-internal sealed class SameResponses(PlainClient oldCluster, PlainClient current, string prefix)
+internal sealed class ResponseComparer(PlainClient oldCluster, PlainClient newCluster, string prefix)
 {
     /// <summary>These settings depend on the cluster and its nodes.</summary>
     private static readonly string[] ClusterSpecificSettings =
@@ -30,7 +30,7 @@ internal sealed class SameResponses(PlainClient oldCluster, PlainClient current,
     public async Task<int> RequireAsync(Predicate<string> hasMoved, Func<string, IEnumerable<string>, bool>? writesElsewhere = null)
     {
         var oldValues = await IndicesAsync(oldCluster);
-        var newValues = await IndicesAsync(current);
+        var newValues = await IndicesAsync(newCluster);
         var moved = oldValues.Where(index => hasMoved(index.Key) && !IsClosed(index.Value)).Select(index => index.Key).ToList();
         RequireSame("the indices", Sorted(moved), Sorted(newValues.Select(index => index.Key).Where(name => hasMoved(name))));
 
@@ -60,7 +60,7 @@ internal sealed class SameResponses(PlainClient oldCluster, PlainClient current,
     }
 
     private async Task RequireSameDocumentsAsync(string name) =>
-        RequireSame($"the documents of {name}", await DocumentsAsync(oldCluster, name), await DocumentsAsync(current, name));
+        RequireSame($"the documents of {name}", await DocumentsAsync(oldCluster, name), await DocumentsAsync(newCluster, name));
 
     private async Task RequireSameReadsAndWritesAsync(string name)
     {
@@ -75,7 +75,10 @@ internal sealed class SameResponses(PlainClient oldCluster, PlainClient current,
     {
         var path = $"/{name}/_doc/probe-{++_probeCount}";
         var expected = await ProbeWriteIndexAsync(oldCluster, path);
-        RequireSame($"the targets of a write to {name}", hasMoved(expected) ? expected : "none", await ProbeWriteIndexAsync(current, path));
+        RequireSame(
+            $"the targets of a write to {name}",
+            hasMoved(expected) ? expected : "none",
+            await ProbeWriteIndexAsync(newCluster, path));
     }
 
     private static async Task<string> ProbeWriteIndexAsync(PlainClient cluster, string path)
@@ -97,7 +100,7 @@ internal sealed class SameResponses(PlainClient oldCluster, PlainClient current,
 
     private static string SettingsOf(JsonNode index) => Sorted(
         from setting in index["settings"]!.AsObject()
-        where !ClusterSpecificSettings.Contains(setting.Key) && setting.Key != SourceCluster.AmazonsSetting
+        where !ClusterSpecificSettings.Contains(setting.Key) && setting.Key != SourceCluster.AmazonOnlySetting
         select $"{setting.Key}={setting.Value}");
 
     private static string Flatten(JsonNode? node, string path = "") => node is JsonObject parts

@@ -3,8 +3,8 @@ using Quorum.Scenarios.Moving;
 
 namespace Quorum.Scenarios.EndToEnd.Moving;
 
-/// <summary>Builds a module that lets a real node accept <see cref="SourceCluster.AmazonsSetting"/>. Requires <c>javac</c>.</summary>
-internal static class AmazonsModule
+/// <summary>Builds a module that lets a real node accept <see cref="SourceCluster.AmazonOnlySetting"/>. Requires <c>javac</c>.</summary>
+internal static class AmazonSettingModule
 {
     private const string Source = $$"""
         import java.util.List;
@@ -13,7 +13,7 @@ internal static class AmazonsModule
         public class Amazon extends org.elasticsearch.plugins.Plugin {
             public List<Setting<?>> getSettings() {
                 return List.of(
-                    Setting.simpleString("{{SourceCluster.AmazonsSetting}}", Setting.Property.IndexScope, Setting.Property.Dynamic));
+                    Setting.simpleString("{{SourceCluster.AmazonOnlySetting}}", Setting.Property.IndexScope, Setting.Property.Dynamic));
             }
         }
         """;

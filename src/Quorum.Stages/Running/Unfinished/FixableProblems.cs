@@ -4,7 +4,7 @@ namespace Quorum.Running.Unfinished;
 /// The kinds of problem that a user can fix by rerunning an interrupted command. If <c>Status</c> finds such a problem, it recommends the
 /// rerun instead of a runbook.
 /// </summary>
-internal enum FixedProblems
+internal enum FixableProblems
 {
     Nothing,
 

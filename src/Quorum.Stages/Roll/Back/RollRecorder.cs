@@ -10,7 +10,7 @@ using Quorum.Settings;
 namespace Quorum.Roll.Back;
 
 /// <summary>Records a roll in the list of deployments: first its intent, and then what it really applied.</summary>
-internal sealed class NodeJournal(ProvisionedCluster cluster)
+internal sealed class RollRecorder(ProvisionedCluster cluster)
 {
     private DeployedStore Store => cluster.Context.Deployed;
 

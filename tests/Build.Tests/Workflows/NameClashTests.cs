@@ -7,7 +7,7 @@ namespace Build.Tests.Workflows;
 /// <summary>
 /// A team's own targets and parameters must keep working when a later Quorum release adds a target or parameter of the same name.
 /// </summary>
-public sealed class OwnNamesTests
+public sealed class NameClashTests
 {
     private const string FirstPackagedRelease = "3a2204c";
 

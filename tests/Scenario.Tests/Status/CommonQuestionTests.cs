@@ -3,7 +3,7 @@ using Quorum.Scenarios.Snapshots;
 namespace Quorum.Scenarios.Status;
 
 /// <summary>Checks that common questions about a running cluster get a readable answer, and that the suggested commands work.</summary>
-public sealed class QuestionTests : LabScenario
+public sealed class CommonQuestionTests : LabScenario
 {
     internal override Shape Shape => BackedUpCluster.Shape;
 

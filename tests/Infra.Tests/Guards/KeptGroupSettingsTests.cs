@@ -3,7 +3,7 @@ using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 
-public sealed class KeptGroupsTests
+public sealed class KeptGroupSettingsTests
 {
     [Theory]
     [InlineData("null", false)]

@@ -11,7 +11,7 @@ namespace Build.Tests.BadInput;
 /// <summary>
 /// Quorum reports that a slot setting has no effect, and where it was set, if and only if changing the setting changes no slot.
 /// </summary>
-public sealed class WithoutEffectTests
+public sealed class IneffectiveSettingTests
 {
     private const string ProfileWithoutGroups = """{ "InfraOptions": { "dedicatedMasters": true, "volumeIops": 4000 } }""";
 
@@ -42,7 +42,7 @@ public sealed class WithoutEffectTests
         var slotSettingNames = InfraConfigKeys.All
             .Where(key => key.Name is not ("nodeGroups" or "region" or "zoneLetters"))
             .Where(key => texts.Any(text => key.Set(config, text) is { } other && SlotsAsJson(other) != SlotsAsJson(config)))
-            .Select(key => Setting.OfKey(key.Name)?.Parameter ?? key.Name);
+            .Select(key => Setting.FindByKey(key.Name)?.Parameter ?? key.Name);
 
         Assert.Equal(ValuesBySetting.Keys.Append("dedicatedMasters").Order(), slotSettingNames.Order());
     }
@@ -51,14 +51,14 @@ public sealed class WithoutEffectTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Value_FromAnySource_IsReportedExactlyWhenItChangesNoSlot()
     {
-        var verdicts = new HashSet<(string, bool)>();
+        var seenOutcomes = new HashSet<(string, bool)>();
         foreach (var groups in Layouts())
         {
             foreach (var (name, values) in ValuesBySetting)
             {
                 var slots = values.Select(value => SlotsAsJson(GivenSettings.Read(InputFromFile(groups, name, value)).Infra));
                 var hasEffect = slots.Distinct().Count() > 1;
-                verdicts.Add((name, hasEffect));
+                seenOutcomes.Add((name, hasEffect));
 
                 foreach (var (location, input) in Sources(groups, name, values[0]))
                 {
@@ -69,7 +69,7 @@ public sealed class WithoutEffectTests
             }
         }
 
-        Assert.Equal(ValuesBySetting.Count * 2, verdicts.Count);
+        Assert.Equal(ValuesBySetting.Count * 2, seenOutcomes.Count);
     }
 
     [Fact]

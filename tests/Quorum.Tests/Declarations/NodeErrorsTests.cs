@@ -12,7 +12,7 @@ namespace Quorum.Tests.Declarations;
 /// Tests which definitions Plan accepts or refuses without a cluster. Each case was checked against real nodes. The end-to-end test
 /// "verdicts" generates more cases.
 /// </summary>
-public sealed class NodeVerdictTests
+public sealed class NodeErrorsTests
 {
     private const string Role = "roles/a.yml", Ilm = "ilm/a.yml", Slm = "slm/a.yml", Settings = "settings.yml";
     private const string SlmHead = "name: noon\nrepository: quorum\nschedule: ";

@@ -4,7 +4,7 @@ using Quorum.Rollout.Observing;
 namespace Quorum.Tests.Rollout;
 
 /// <summary>Tests which responses Quorum trusts when nodes disagree.</summary>
-public sealed class OneViewTests
+public sealed class DisagreeingNodesTests
 {
     private static readonly Dictionary<string, NodeResponse> ResponsesByKind = new()
     {

@@ -4,7 +4,7 @@ using Quorum.Elasticsearch;
 namespace Quorum.Declarations.Simulation;
 
 /// <summary>Distinguishes a rejected definition from other errors, such as a node failure or a failed login.</summary>
-internal static class NodeVerdict
+internal static class NodeErrors
 {
     public static bool IsRefusal(ElasticsearchException error) =>
         error.Status == HttpStatusCode.BadRequest
