@@ -13,6 +13,7 @@ public sealed class InputReaderTests
     [Theory]
     [InlineData("true True 1 yes YES on", true)]
     [InlineData("false False 0 no off", false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Switch_InAnySpellingAndSource_IsParsedCorrectly(string spellings, bool isOn)
     {
         var switches = TestInput.Build.Parameters.Where(each => each.Kind == ParameterKind.Switch).Select(each => each.Name).ToList();

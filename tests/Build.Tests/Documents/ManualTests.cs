@@ -35,6 +35,7 @@ public sealed class ManualTests
     [InlineData("Advice.Docs", """Advice\.Docs\("([^"]+)"\)""", "tear-down")]
     [InlineData("DiagnosedProblem", """,\s+"([a-z-]+)"\)(;|\s+\{ IsLasting)""", "quorum-lost")]
     [InlineData("DiagnosedProblem", """Page = "([^"]+)"[,;]""", "zone-lost")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Advice_NamingAPage_NamesOneThatATeamHas(string fileMarker, string pattern, string example)
     {
         var mentions = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories)
@@ -89,6 +90,7 @@ public sealed class ManualTests
         """;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Page_ByAReleasedName_IsStillShown() => Assert.All(
         ReleasedPages.Split((char[])[' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
         name => Assert.All([QuorumManual, TeamManual], manual => Assert.Contains("\n═", manual.Show(name, Width))));
@@ -114,6 +116,7 @@ public sealed class ManualTests
         TeamManual.Show(null, Width).Split('\n').Where(line => line.EndsWith(':')));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Pages_OfATeam_NameNoTargetOrParameterThatItLacks()
     {
         Assert.Superset(new HashSet<string> { "Rehearse", "FromLive" }, BuildSchema.OfTheWorkshop.ToHashSet());
@@ -168,6 +171,7 @@ public sealed class ManualTests
         Assert.Equal("./build.sh Docs red", NextCommand.For("./build.sh Docs red", "prod", []));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Docs_WithBrokenSettingsAndATeamsOwnDocs_ShowsThePackagesPage()
     {
         await using var copy = new RepositoryCopy();

@@ -47,6 +47,7 @@ public sealed class PageNameTests
     /// A word such as <c>RestoreData</c> on a page must be a target, a parameter, or another name that exists in the code.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Targets_OfAllPages_Exist()
     {
         var words = Files.Where(file => Path.GetExtension(file) is ".cs" or ".props" or ".csproj" or ".json")

@@ -25,6 +25,7 @@ public sealed partial class PrintedCommandTests
     [Theory]
     [InlineData("local", "Deploy --cluster-name other")]
     [InlineData("staging", "Deploy --profile staging --cluster-name other --infra-options natGateways=one")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Commands_OfAllMessages_AreAcceptedAndMeanTheSameCluster(string profile, string commandLine)
     {
         var run = new Invocation(profile, commandLine.Split(' '), Setting.Options);

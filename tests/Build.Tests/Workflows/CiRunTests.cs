@@ -27,6 +27,7 @@ public sealed class CiRunTests
     [InlineData("trials-2", "echo 'there is no fixture'; exit 3", "0 passed, 1 failed")]
     [InlineData("other-machine", "exit 3", "3 passed, 0 failed")]
     [InlineData("tests-1", "exit 3", "2 passed, 0 failed")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ScheduledPart_ThatNeedsRealNodes_IsRedWithoutThem(string part, string engineScript, string counts) =>
         Assert.EndsWith($"\n{counts}\n", (await RunAsync(PassingBuild, engineScript, "scheduled", part)).Output, StringComparison.Ordinal);
 
@@ -54,6 +55,7 @@ public sealed class CiRunTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Run_OfACommitOrScheduled_HasTheAnalyzersOrANewSeed()
     {
         const string seedPrintingBuild = """echo "seed [${QUORUM_SEED:-}] $(ls .nuke/temp)"; echo '1 passed, 0 failed'""";

@@ -44,6 +44,7 @@ public sealed class PlanChangeTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_ThatFixesATypo_IsComparedWithTheLastCommitWithoutIt()
     {
         var run = await RunAsync(ProfileWithAccount, Typo, Typo, ProfileWithAccount);

@@ -35,6 +35,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("e2a0136c", "1.2.0")]
     [InlineData("24e674f2", "1.3.0")]
     [InlineData("30a59eb7", "1.4.0")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
         var update = PrepareUpdate(release);
@@ -145,6 +146,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Production_RenamedInAFileFromWindows_GetsTheGate()
     {
         var update = PrepareUpdate("3a2204c");

@@ -109,6 +109,7 @@ public sealed class ScriptTests
     [Theory]
     [InlineData("", "pr create [--base] [main] [--head] [b] [--title] [The next patch, 9.5.7 to 9.5.8]")]
     [InlineData("17\n", "pr edit [17] [--title] [The next patch, 9.5.7 to 9.5.8]")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RefreshPullRequest_OfAPatch_NamesBothVersions(string open, string expected)
     {
         using var folder = Folder();

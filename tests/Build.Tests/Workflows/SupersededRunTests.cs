@@ -15,6 +15,7 @@ public sealed class SupersededRunTests
     [InlineData("push", "5")]
     [InlineData("workflow_dispatch", "6 5")]
     [InlineData("workflow_dispatch", "")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_BehindRunsThatWait_CancelsTheOlderOnesButNoPersonsForAPush(string eventName, string cancelledRunIds)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");

@@ -14,6 +14,7 @@ public sealed class TrustScriptTests
     [Theory]
     [InlineData("repo:octo@11/quorum@22:environment:production", "the immutable form")]
     [InlineData("repo:octo/quorum:environment:production", "the old form")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Subject_OfEitherForm_IsNamedWithWhatTheTrustNeeds(string subject, string form)
     {
         using var folder = new TemporaryFolder();

@@ -15,6 +15,7 @@ public sealed class WorkflowSourceTests : IDisposable
     [InlineData("https://me:secret@git.example/octo/quorum", null, null)]
     [InlineData("https://github.com/octo/quorum?token=secret", null, null)]
     [InlineData("/mirror/github.com/octo/quorum", null, null)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Source_OfAClone_IsItsNameOnGitHubOrAPlaceholder(string remote, string? ciRepository, string? expected)
     {
         var commit = await CloneAsync(remote);

@@ -14,6 +14,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     private const string Volume = "aws:ebs/volume:Volume es-a1-data", Vpc = "aws:ec2/vpc:Vpc vpc";
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RunAsync_ChangesPlanned_SpeaksToTheCliInThisOrder()
     {
         pulumi.Plan("""{"create":1,"same":2}""", "create aws:ec2/subnet:Subnet private-a");
@@ -82,6 +83,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RunAsync_DeployRolesPlanChangesARole_StopsBeforeAnythingChanges()
     {
         pulumi.Plan("""{"update":1}""", "update aws:iam/role:Role role-task");
@@ -239,6 +241,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DestroyAsync_InAFreshClone_ConfiguresTheStackFirst()
     {
         pulumi.Answer("destroy", pulumi.Until("config", FakePulumi.Fail(255, "error: missing configuration values")));

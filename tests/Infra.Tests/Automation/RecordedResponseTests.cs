@@ -32,6 +32,7 @@ public sealed class RecordedResponseTests : PulumiTest
     [Theory]
     [InlineData("es-a1-data")]
     [InlineData("pulumi:pulumi:Stack")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Run_OnlyAnOutputOrOnlyAProtectionDiffers_SavesIt(string omittedResource)
     {
         pulumi.Answer("preview", FakePulumi.Replay(20, without: $"\"urn\":\"[^\"]*{omittedResource}"));
@@ -55,6 +56,7 @@ public sealed class RecordedResponseTests : PulumiTest
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Preview_ThatMeetsProtection_PassesOnlyIfAllIsNamed()
     {
         pulumi.Answer("preview", FakePulumi.Replay(11));
@@ -69,6 +71,7 @@ public sealed class RecordedResponseTests : PulumiTest
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Run_AfterAKilledUpdate_ReproducesTheRecordedRepair()
     {
         pulumi.State = Recorded.Text(1, "state");
@@ -147,6 +150,7 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData("null", "[]", "would update")]
     [InlineData("""[{"a":1}]""", """[{"a":1,"b":{}}]""", "would update")]
     [InlineData("""["topic"]""", "[]", "would repair")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Update_AfterARefresh_IsARepairOnlyIfAValueDiffers(string before, string after, string expectedText)
     {
         const string type = "aws:cloudwatch/metricAlarm:MetricAlarm";
@@ -203,6 +207,7 @@ public sealed class RecordedResponseTests : PulumiTest
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Update_OfTheProvidersSettings_IsAppliedButNotCounted()
     {
         const string provider = "update pulumi:providers:aws default";
@@ -229,6 +234,7 @@ public sealed class RecordedResponseTests : PulumiTest
     [Theory]
     [InlineData(null)]
     [InlineData("""{"tags":{"team":"films"}}""")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Role_ThatAReleaseImportedWithoutProof_LeavesTheStateBeforeThePreview(string? outputs)
     {
         var export = JsonNode.Parse(pulumi.State)!;

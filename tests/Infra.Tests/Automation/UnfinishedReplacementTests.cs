@@ -31,6 +31,7 @@ public sealed class UnfinishedReplacementTests
     [InlineData("vol-new", "vol-old-2", "vol-old-2, vol-old to delete")]
     [InlineData("vol-new", "vol-old", "vol-old")]
     [InlineData("vol-old", null, "vol-old")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Entry_MarkedForDeletion_GoesOnlyIfItsVolumeIsInUseAgain(string currentId, string? adoptedId, string expected)
     {
         var old = EntryOf(Volume).DeepClone();

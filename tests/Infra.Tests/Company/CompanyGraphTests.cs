@@ -34,6 +34,7 @@ public sealed class CompanyGraphTests
 
     [Theory]
     [MemberData(nameof(Releases))]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Graph_OfAReleasedCluster_HasNothingReplaced(string release)
     {
         using var archive = File.OpenRead(Path.Combine(ReleasedFolder, release, "settled.tgz"));

@@ -24,6 +24,7 @@ public sealed class InfraPlanTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task MakeAsync_AfterAnApply_ShowsOnlyTheChange()
     {
         var root = Directory.CreateTempSubdirectory("quorum-plan-").FullName;

@@ -81,6 +81,7 @@ public sealed class DeployRightsTests
     [InlineData("aws", false, false)]
     [InlineData("own", true, true)]
     [InlineData("arn:aws:kms:eu-west-1:000000000000:key/1234", true, false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DeployRole_Keys_OnlyAsFarAsTheConfigurationAsks(string key, bool uses, bool compares)
     {
         var allowed = (await ReadAsync(Configs.Full with { KmsKey = key })).Actions("deploy");
@@ -90,6 +91,7 @@ public sealed class DeployRightsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Policies_LongestNames_FitIamsSizesAndHaveEachSidOnce(bool kibana)
     {
         const int managedPolicy = 6144, inlinePoliciesOfARole = 10_240, policyName = 128;

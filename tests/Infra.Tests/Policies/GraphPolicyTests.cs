@@ -8,6 +8,7 @@ namespace Infra.Tests.Policies;
 public sealed class GraphPolicyTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Check_EveryShapeOfTheInfrastructure_BreaksNone()
     {
         InfraConfig[] shapes =
@@ -68,6 +69,7 @@ public sealed class GraphPolicyTests
 
     [Theory]
     [MemberData(nameof(Broken))]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Check_BrokenOnPurpose_NamesPolicyAndResource(string policy, string resource, string path, string? value)
     {
         var json = JsonNode.Parse(await GraphExport.ExportAsync(Configs.Full, "dev"))!;

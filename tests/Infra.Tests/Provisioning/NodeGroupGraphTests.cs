@@ -70,6 +70,7 @@ public sealed class NodeGroupGraphTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Slots_NoLongerDeclared_StayUntilEmptiedAndTheirVolumesUntilNamed()
     {
         var (before, declared) = (await Configs.Tiered.GraphAsync(), Configs.Full with { MasterInstanceType = "m7g.large" });
@@ -121,6 +122,7 @@ public sealed class NodeGroupGraphTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Ami_OfMixedProcessors_IsPinnedForTheContentTierAndFollowsANewProcessor()
     {
         const string ami = "ami-0123456789abcdef0";

@@ -166,6 +166,7 @@ public sealed class SlotScriptTests : IDisposable
     [Theory]
     [InlineData("None None")]
     [InlineData("True /dev/sdf")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Run_AfterARobotCopiedTheInstancesTagsToItsVolumes_MountsTheDataVolume(string attachment)
     {
         var volumes = $@"vol-0root\tFalse\t/dev/xvda\nvol-0abc {attachment}\nvol-0logs\tTrue\t/dev/xvdb\n";
@@ -193,6 +194,7 @@ public sealed class SlotScriptTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void BootCommands_OfASlot_RunAsWrittenBeforeAnyCallUntilTheyHaveSucceeded()
     {
         string[] commands = ["""agent 'it is $5' "@SLOT@'s" """, $"echo http://proxy.example.org:3128 >{At("etc/quorum-proxy")}"];
@@ -211,6 +213,7 @@ public sealed class SlotScriptTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void BootCommands_ThatAlwaysReboot_RunTwiceAndTheSlotComesUp()
     {
         _config = _config with { BootCommands = ["reboot"] };

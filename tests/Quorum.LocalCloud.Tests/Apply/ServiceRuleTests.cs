@@ -37,6 +37,7 @@ public sealed class ServiceRuleTests
     [InlineData("amazonas", "quorum.amazonas-smoke")]
     [InlineData("amzn", "quorum.amzn-smoke")]
     [InlineData("laws", "laws-smoke")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Document_OfAnyCluster_HasANameThatAwsDoesNotReserve(string cluster, string name)
     {
         var inputs = await AppliedInputsAsync(DefaultConfig with { ClusterName = cluster });
@@ -58,6 +59,7 @@ public sealed class ServiceRuleTests
     [Theory]
     [InlineData("eu-west-1", true)]
     [InlineData("mx-central-1", false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Endpoints_OfARegion_IncludeEc2MessagesOnlyWhereItExists(string region, bool exists) => Assert.Equal(
         exists,
         (await AppliedInputsAsync(DefaultConfig with { Region = region, InterfaceEndpoints = true })).ContainsKey("endpoint-ec2messages"));
@@ -66,6 +68,7 @@ public sealed class ServiceRuleTests
     [InlineData("ECS_IMAGE_PULL_BEHAVIOR=once")]
     [InlineData("ECS_SELINUX_CAPABLE=true")]
     [InlineData("ECS_APPARMOR_CAPABLE=true")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Agent_OfASlot_CleansUpImagesAndTakesSecurityOptions(string setting)
     {
         var script = Convert.FromBase64String($"{(await AppliedInputsAsync(DefaultConfig))["es-a1-template"]["userData"]}");

@@ -12,6 +12,7 @@ namespace Quorum.LocalCloud.Tests.Balancer;
 public sealed class OwnTargetTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Request_OfATargetToItsOwnBalancer_TimesOut()
     {
         Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the embedded bastion needs a POSIX shell");

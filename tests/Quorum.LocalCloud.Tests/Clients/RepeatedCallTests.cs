@@ -58,6 +58,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     [InlineData("StartTask", 0)]
     [InlineData("TerminateInstances", 0)]
     [InlineData("TerminateInstances", 1)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stop_LockExpiresBeforeAnAttempt_IsNotSent(string call, int attemptsBefore)
     {
         _failure = (503, "ServiceUnavailable", int.MaxValue);
@@ -92,6 +93,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     [InlineData(503, "ServiceUnavailable")]
     [InlineData(DroppedConnection, "")]
     [InlineData(400, "TooManyUpdates")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PutParameter_FailsOnce_IsSentAgain(int status, string code)
     {
         _failure = (status, code, 1);

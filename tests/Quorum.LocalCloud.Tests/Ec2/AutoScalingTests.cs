@@ -36,6 +36,7 @@ public sealed class AutoScalingTests : IAsyncLifetime
     [InlineData("deploy", "reports Successful: Launching a new EC2 instance: i-")]
     [InlineData("nightly", "reports Successful: Launching a new EC2 instance: i-")]
     [InlineData("task", "could not be read (AccessDenied")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task LastActivity_RequestedByARole_IsReportedIfItHasThePermission(string role, string expectedText)
     {
         var session = new Session("job", Config.RoleName(role), "job", "AROA1:job", DateTimeOffset.MaxValue, "secret", "token");

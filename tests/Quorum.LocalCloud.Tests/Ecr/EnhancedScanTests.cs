@@ -15,6 +15,7 @@ public sealed class EnhancedScanTests
     private const string TargetPrefix = "AmazonEC2ContainerRegistry_V20150921";
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Findings_OfInspector_NeedPermissionsThatTheDeployRoleHas()
     {
         await using var cloud = await TestCloud.StartAsync();

@@ -41,6 +41,7 @@ public sealed class EcsWireTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roll_ByDesiredZeroThenNewRevision_FollowsTheDeploymentId()
     {
         await using var ecs = await EcsFixture.StartAsync("es-a1");
@@ -63,6 +64,7 @@ public sealed class EcsWireTests
     // The ids of what is kept come from seeded chance; a process that drew the same ones again could not start the task that came to have
     // one of them.
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restart_OfTheProcess_KeepsServicesAndTasksAndGivesNoIdASecondTime()
     {
         await using var ecs = await EcsFixture.StartAsync("es-a1");
@@ -85,6 +87,7 @@ public sealed class EcsWireTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Service_Deleted_IsListedNoMoreButDescribedUntilItsTasksAreGone()
     {
         await using var ecs = await EcsFixture.StartAsync("es-a1");
@@ -161,6 +164,7 @@ public sealed class EcsWireTests
     [InlineData("execution", "/quorum/none", "CannotStartContainerError: ", "The specified log group does not exist")]
     [InlineData("powerless", "/quorum/test", "ResourceInitializationError: ", "not authorized to perform: ssm:GetParameters")]
     [InlineData("task", "/quorum/test", "ECS was unable to assume the role", "role/task'")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Task_WithoutWhatItNeeds_DoesNotStartAndSaysWhy(string role, string logGroup, string starts, string contains)
     {
         await using var ecs = await EcsFixture.StartAsync("es-a1");

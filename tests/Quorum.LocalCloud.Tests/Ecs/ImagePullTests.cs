@@ -14,6 +14,7 @@ public sealed class ImagePullTests
     private static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Pull_NewImage_RunsOnceOnEachInstanceBesideItsSlot()
     {
         await using var ecs = await StartAsync();
@@ -66,6 +67,7 @@ public sealed class ImagePullTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Pull_ImageThatIsNotThere_IsRefusedForEachSlotWithTheReason()
     {
         await using var ecs = await StartAsync();

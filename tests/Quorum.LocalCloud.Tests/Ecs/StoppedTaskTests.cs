@@ -7,6 +7,7 @@ namespace Quorum.LocalCloud.Tests.Ecs;
 public sealed class StoppedTaskTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tasks_ReadTwice_DescribesOnlyTheRunningOneAgain()
     {
         await using var ecs = await EcsFixture.StartAsync();

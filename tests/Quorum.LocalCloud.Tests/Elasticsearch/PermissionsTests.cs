@@ -48,6 +48,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData(ReadsAll, "/*,-shop,-.*/_settings", "billing")]
     [InlineData(ReadsAll, "/_settings?expand_wildcards=all", ".dotted billing hidden shop")]
     [InlineData("superuser", "/.*/_settings", ".dotted .kibana_1")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Wildcard_WithARole_ExpandsToThePermittedIndices(string role, string target, string indices)
     {
         var answer = await cluster.SendAsync(await cluster.NewUserAsync(role), $"GET {target}");
@@ -73,6 +74,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData("enrich_user", "GET /_cluster/health", null)]
     [InlineData("""{"indices":[{"names":"/shop<1-9>?/","privileges":["read"]}]}""", "GET /shop/_count", null)]
     [InlineData("""{"indices":[{"names":"shop","privileges":["indices:data/write/*"]}]}""", "PUT /shop/_doc/2", """{"a":1}""")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Request_ForWhatTheSimulatorLacks_IsRefusedInItsOwnName(string role, string request, string? body)
     {
         var answer = await cluster.SendAsync(await cluster.NewUserAsync(role), request, body);
@@ -110,6 +112,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData("a", 508, 400)]
     [InlineData("a", 507, 200)]
     [InlineData("ann b@example.com", 1, 200)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Name_OfAUserOrARole_MustBePrintableAsciiWithoutOuterBlanks(string part, int times, int status)
     {
         var name = Uri.EscapeDataString(string.Concat(Enumerable.Repeat(part, times)));

@@ -65,6 +65,7 @@ public sealed class RestTests
 
     // As a real 8.17.2 answers.
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Client_HeadroomAndAnIndexThatNoNodeMayTake_ReadsWhatTheServerWouldSay()
     {
         await using var cluster = await new SimulatedCluster().StartAllAsync();
@@ -84,6 +85,7 @@ public sealed class RestTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Search_ForAWord_FindsWhatTheAnalyzerWouldFindOrIsRefused()
     {
         await using var cluster = new SimulatedCluster(["es-a1"]);
@@ -114,6 +116,7 @@ public sealed class RestTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Operation_NotModelled_IsRefusedByName()
     {
         await using var cluster = new SimulatedCluster(["es-a1"]);
@@ -135,6 +138,7 @@ public sealed class RestTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PausedNode_AnswersNothing_UntilItGoesOn()
     {
         await using var cluster = await new SimulatedCluster().StartAllAsync();

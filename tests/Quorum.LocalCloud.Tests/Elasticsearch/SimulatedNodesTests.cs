@@ -41,6 +41,7 @@ public sealed class SimulatedNodesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task EmptyVolumes_WithoutBootstrap_HaveNothing()
     {
         await using var cluster = new SimulatedCluster(
@@ -60,6 +61,7 @@ public sealed class SimulatedNodesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task StoppedNode_RefusesConnections_AndEndsWith143()
     {
         await using var cluster = await new SimulatedCluster().StartAllAsync();

@@ -68,6 +68,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Node_WithAPortThatDoesNotExist_ExitsWithTheReason()
     {
         await using var cluster = new SimulatedCluster(["es-a1"]) { Config = "http.port: 70000" };
@@ -93,6 +94,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
 
     /// <summary>The pipeline retries a write on the next node only if curl exits with code 7 (connection refused).</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Bastion_ANodeThatIsDown_ReportsARefusedConnection()
     {
         await using var bastion = await BastionFixture.StartAsync();

@@ -12,6 +12,7 @@ public sealed class RoleTests
         Anything = """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}""";
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task AssumedRole_MayDoWhatItsPolicyAllowsAndNothingElse()
     {
         await using var bastion = await BastionFixture.StartAsync();

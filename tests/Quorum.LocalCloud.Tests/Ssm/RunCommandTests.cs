@@ -38,6 +38,7 @@ public sealed class RunCommandTests
 
     /// <summary>As on AWS. A machine with much to do may ask too late for one command, but not for all.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Invocation_RightAfterTheAnswerOfSendCommand_IsNotKnownYet()
     {
         const int commands = 50;
@@ -59,6 +60,7 @@ public sealed class RunCommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Output_PastTheLimit_IsCutAt24000()
     {
         await using var bastion = await BastionFixture.StartAsync();
@@ -111,6 +113,7 @@ public sealed class RunCommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Instance_UnknownOrTerminated_IsNotSentTo()
     {
         await using var bastion = await BastionFixture.StartAsync();
@@ -122,6 +125,7 @@ public sealed class RunCommandTests
 
     /// <summary>A slot stands in for the bastion, with its own role and not the bastion's.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Slot_Asked_AnswersWithItsOwnRightsOnly()
     {
         await using var bastion = await BastionFixture.StartAsync();

@@ -29,6 +29,7 @@ public sealed class SessionFrameTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task MuxFrame_DamagedAtRandom_IsRefusedOrReadUnchanged()
     {
         for (var round = 0; round < Rounds; round++)

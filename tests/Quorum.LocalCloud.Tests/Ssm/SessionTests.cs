@@ -56,6 +56,7 @@ public sealed class SessionTests : IAsyncLifetime
         })));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sessions_OfAJob_AreTerminatedOnlyByThatJobAndThrottled()
     {
         var id = (await StartAsync()).SessionId;

@@ -12,6 +12,7 @@ public sealed class CertificateAuthorityTests
     private static readonly DateTimeOffset Now = DateTimeOffset.UtcNow;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Issue_ForASlot_IsWhatOpensslAcceptsAndElasticsearchReads()
     {
         if (!File.Exists("/usr/bin/openssl")) Assert.Skip("openssl is not installed");

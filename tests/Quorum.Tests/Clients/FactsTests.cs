@@ -15,6 +15,7 @@ public sealed class FactsTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Fact_RequestedOnManyThreadsAtOnce_IsReadOnce()
     {
         const int threads = 8, rounds = 200;

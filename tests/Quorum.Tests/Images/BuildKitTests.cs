@@ -69,6 +69,7 @@ public sealed class BuildKitTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Build_OtherProcessorOnContainerdStore_UsesBuildKit()
     {
         InstallFakeDocker();

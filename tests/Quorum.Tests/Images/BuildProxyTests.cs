@@ -37,6 +37,7 @@ public sealed class BuildProxyTests : IDisposable
     [Theory]
     [InlineData("localhost", "http.docker.internal")]
     [InlineData("", "xxxxx:xxxxx@engine.test")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Proxy_ThatAContainerCannotUse_IsLeftOut(string process, string engine)
     {
         _folder.Write("config.json", "[not JSON");

@@ -30,6 +30,7 @@ public sealed class ContentTagTests
 
     /// <summary>Another order, other times, another umask and the line endings of a clone on Windows.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Compute_SameFilesOnAnotherMachine_SameTagAndArchive() =>
         Trees.Seeded().Sample(
             files =>

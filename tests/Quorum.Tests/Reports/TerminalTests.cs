@@ -149,6 +149,7 @@ public sealed class TerminalTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Progress_Redirected_PrintsALinePerChangeAndSparselyInBetween()
     {
         var clock = new ManualClock();

@@ -71,6 +71,7 @@ public sealed class DeployedCommitTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Edits_ThatWereDeployed_AreKnownOnlyWhereTheyWereMade()
     {
         Clone();

@@ -75,6 +75,7 @@ public sealed class SmokeStageTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Test_NobodyAnswers_FailsAtItsDeadlineWithEveryCheckNamed()
     {
         using var http = new HttpClient();

@@ -17,6 +17,7 @@ public sealed class RestoredIndexRuleTests
     private static readonly string[] Aliases = ["shop", "logs", "t1", "all", "library"];
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Aliases_OfAnySnapshotAndAnyDay_AreAfterwardsAsTodayOrNew()
     {
         for (var seed = 0; seed < 2000; seed++)

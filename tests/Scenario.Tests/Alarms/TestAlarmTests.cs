@@ -50,6 +50,7 @@ public sealed class TestAlarmTests : LabScenario
     /// Runs each failing case after a successful one, to check that an earlier success in the alarm's history is ignored.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Alarm_WithEachPolicyAndKey_ArrivesOrReportsWhyNot()
     {
         const string topicName = "\"name\":\"quorum-test_alarm-mails\"";
@@ -84,6 +85,7 @@ public sealed class TestAlarmTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Subscribers_MoreThanAPage_AreAllRead()
     {
         var addresses = Enumerable.Range(100, 101).Select(number => $"{number}@example.org").ToList();

@@ -14,6 +14,7 @@ public sealed class NightlyLoadTests : LabScenario
 
     /// <summary>Repeats the drill, and deletes the index at a different step each time.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Drill_WhoseIndexIsDeletedMeanwhile_ProvesAnother()
     {
         await Lab.FillAsync(SmallIndex, documents: 5, replicas: 1);

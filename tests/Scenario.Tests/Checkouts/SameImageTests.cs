@@ -8,6 +8,7 @@ public sealed class SameImageTests : CheckoutScenario
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_OnADriveWithoutExecuteBits_IsThatOfAFreshClone(bool areAllExecutable)
     {
         Lab.Copy.Write($"{Config}/tool", "a program");

@@ -80,6 +80,7 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     [InlineData("a", "-b", "b")]
     [InlineData("aa", "-b", "b")]
     [InlineData("a-", "b", "b")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Read_AfterALaterChangeByAnotherRun_ReturnsThatChange(string ownWrites, string laterWrites, string? value)
     {
         await ChangeAsync(OwnClients, ownWrites);

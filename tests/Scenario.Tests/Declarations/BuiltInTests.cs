@@ -6,6 +6,7 @@ public sealed class BuiltInTests : LabScenario
     private const string FleetMetadata = """ "_meta":{"managed":true,"managed_by":"fleet"} """;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Export_OfCopiedAndCustomDefinitions_WritesFilesThatPlanAdopts()
     {
         const string phases = """ "phases":{"delete":{"min_age":"9d","actions":{"delete":{}}}} """;
@@ -40,6 +41,7 @@ public sealed class BuiltInTests : LabScenario
     [FromNothing]
     [InlineData("master data", true)]
     [InlineData("master data ingest", false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfNodeGroups_WarnsIfNoneHasTheIngestRole(string roles, bool warns)
     {
         Lab.Set("NodeGroups", $$"""{"data":{"Roles":"{{roles}}"} }""");

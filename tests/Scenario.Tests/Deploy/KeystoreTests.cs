@@ -21,6 +21,7 @@ public sealed class KeystoreTests : LabScenario
     [Theory]
     [InlineData("path.logs")]
     [InlineData("password")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Setting_ThatCannotBeStored_CanBeRemoved(string setting)
     {
         var parameter = $"{Lab.Settings.ParameterPath}/keystore/{setting}";

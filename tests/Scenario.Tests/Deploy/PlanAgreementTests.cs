@@ -91,6 +91,7 @@ public sealed class PlanAgreementTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfANewInstanceTypeAndANewImage_NamesBothReasons()
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);
@@ -102,6 +103,7 @@ public sealed class PlanAgreementTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WithWrongScanExceptions_FailsLikeDeploy()
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);

@@ -54,6 +54,7 @@ public sealed class DestroyTests : LabScenario
     /// <summary>ECS deregisters a terminated instance automatically only if the instance's agent was connected.</summary>
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Instances_WithSilentAgents_AreDeregisteredByProvisionInfraWhenDeadAndByDestroyAnyway()
     {
         await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);

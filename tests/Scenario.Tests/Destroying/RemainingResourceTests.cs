@@ -42,7 +42,6 @@ public sealed class RemainingResourceTests : LabScenario
     [Theory]
     [InlineData("ecr", "the images could not be read", true)]
     [InlineData("ec2", "the volumes could not be read", false)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_WhileAServiceIsDown_SucceedsAndAssumesThatUnreadVolumesKeepData(
         string service, string expected, bool advisesForget)
     {

@@ -115,7 +115,6 @@ public sealed class AdvisedCommitTests : LabScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterAnInterruptedDeploymentOfEdits_StaysInTheCheckoutThatHasThem()
     {
         Lab.ConfigureRecovery("70mb");

@@ -17,7 +17,6 @@ public sealed class HistoryTests : LabScenario
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_InThePlanTheReportAndTheHistory_HasTheSameWords()
     {
         const string change = "SlotInstanceType m6i.large → r6i.xlarge";

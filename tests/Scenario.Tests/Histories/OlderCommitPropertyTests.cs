@@ -92,6 +92,7 @@ public sealed class OlderCommitPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfARemovalFromAShallowClone_AdvisesToGetTheHistory()
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);

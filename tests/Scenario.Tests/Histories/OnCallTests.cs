@@ -270,6 +270,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_ThatCutsARetention_ReportsItInItsFirstLine()
     {
         await Team.PushAsync(() => Team.SetRetention(days: 365));

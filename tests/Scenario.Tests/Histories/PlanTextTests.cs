@@ -15,6 +15,7 @@ public sealed class PlanTextTests
     private const string Earlier = "artifacts/earlier.json", PlanSince = $"Plan --since {Earlier}";
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfThreeNewSlots_NamesThemFirstAndOnlyCountsTheirAlarms()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty);
@@ -35,6 +36,7 @@ public sealed class PlanTextTests
     [Theory]
     [InlineData("NodeGroups.Heap", "for a new heap size")]
     [InlineData("NodeGroups.Attributes", "for new attributes")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfANewTaskDefinition_ReportsWhichSlotsRestartAndWhy(string edit, string why)
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty);

@@ -21,6 +21,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
     private readonly Page _page = new("docs/guides/access.md");
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Application_New_HasRolloverOnlyOnRequest()
     {
         await RunAsync(_page.Take(Shop));

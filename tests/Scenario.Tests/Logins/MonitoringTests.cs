@@ -30,6 +30,7 @@ public sealed class MonitoringTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Login_IsRemovedOnlyByItsOwnCommand_AndTakesItsRoleAlong()
     {
         await Lab.MustAsync(Command);

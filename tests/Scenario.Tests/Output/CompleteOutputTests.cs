@@ -8,7 +8,6 @@ public sealed class CompleteOutputTests : LabScenario
     private static RunHooks WideTerminal => new() { Columns = 1000 };
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task BriefPlan_AfterChangesByHand_NamesWhatDeployLeaves()
     {
         Lab.Copy.Write("cluster/users.yml", "till: {application: true}");
@@ -43,7 +42,6 @@ public sealed class CompleteOutputTests : LabScenario
     [Theory]
     [InlineData(200, false)]
     [InlineData(201, true)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Logs_WithMoreLinesThanItPrints_SaysWhereTheRestIs(int lineCount, bool isTruncated)
     {
         // Let the nodes write the lines of their start first.

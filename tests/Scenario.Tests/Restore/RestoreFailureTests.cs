@@ -115,6 +115,7 @@ public sealed class RestoreFailureTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_OfAFeatureWhileAllocationIsOff_PrintsTheCommandThatTurnsItOn()
     {
         await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"none"}}""");

@@ -99,6 +99,7 @@ public sealed class RestoreTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt()
     {
         const string box = "index.routing.allocation.require.box";
@@ -114,6 +115,7 @@ public sealed class RestoreTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task GlobalState_FromTheMiddleOfARollAndInterrupted_IsRestoredWithoutItsAllocationSettings()
     {
         await SetAsync(MaxBucketsSetting, "7");

@@ -35,7 +35,6 @@ public sealed class BusyClusterTests : LabScenario
     private (int Roll, int Rollback) SnapshotSeconds => Lab.IsReal ? (90, 900) : (20, 20);
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot()
     {
         var (before, originalConfig) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
@@ -99,7 +98,6 @@ public sealed class BusyClusterTests : LabScenario
 
     /// <summary>If a run that made no progress requested another run, the workflow would restart itself forever.</summary>
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WhoseJobTimesOut_RequestsAnotherRunOnlyAfterARestart()
     {
         // A run keeps five minutes in reserve, and needs eight more to begin a restart.

@@ -60,6 +60,7 @@ public sealed class CommandRunnerTests : LabScenario
     /// Checks that each option receives the build parameter of the same name. The compiler only checks that the parameter exists.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Option_OfEveryCommand_HasTheValueOfItsOwnParameter()
     {
         var options = from type in CommandTypes

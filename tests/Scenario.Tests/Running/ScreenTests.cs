@@ -18,6 +18,7 @@ public sealed class ScreenTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deletions_InATerminal_AreNamed()
     {
         Lab.Set("InfraOptions", "natGateways=one");

@@ -64,6 +64,7 @@ public sealed class LostRegionTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Cluster_FormedAnewInTheSamePlace_GetsAnotherFolder()
     {
         var parent = Path.Combine(Lab.Settings.LocalBackupFolder, Bucket, Lab.ClusterName);

@@ -11,6 +11,7 @@ public sealed class RestoreTimeTests : LabScenario
     internal override Shape Shape => BackedUpCluster.Shape;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_BeforeAnyTime_UsesTheLastSnapshotThatHadFinished()
     {
         var counts = new Dictionary<string, long>();
@@ -63,6 +64,7 @@ public sealed class RestoreTimeTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_BeforeATimeAsAnotherToolPrintsIt_ReadsThatTime()
     {
         string[] times =

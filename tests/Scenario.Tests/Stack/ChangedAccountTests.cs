@@ -40,6 +40,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Theory]
     [InlineData("c", true)]
     [InlineData("a", false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Volume_RestoredInTheWrongZoneOrUnencrypted_GetsTheCommandThatRestoresIt(string zone, bool isEncrypted)
     {
         var volume = new ManualVolumeChanges(Lab, "es-a1");
@@ -102,6 +103,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task HostedZone_DeletedByHand_StopsARollAndComesBackWithTheSlotsNames()
     {
         var tasks = await Lab.TasksAsync();
@@ -118,6 +120,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task HostedZone_ThatAnEarlierRunLeftEmpty_GetsTheNamesBeforeANodeStops()
     {
         var zone = LiveResource("dns-zone");
@@ -196,6 +199,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_WhileOurBalancersInterfacesListNoGroup_TakesThemForOurs()
     {
         Set("loadBalancer", "true");
@@ -223,6 +227,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Log_OfAnUpdate_NamesDeletionsAndRepairsAndCountsTheRest()
     {
         ChangeOutsideStack(LiveResource("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");

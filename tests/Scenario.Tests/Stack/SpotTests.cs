@@ -158,7 +158,6 @@ public sealed class SpotTests : CompanyScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WhileAutoScalingStillMovesTheSlotsToSpot_LeavesNoSpotInstanceOrGroup()
     {
         // The group of es-c1 finds no capacity and keeps its On-Demand instance. The other groups are already launching Spot instances.

@@ -12,6 +12,7 @@ public sealed class PacedHandlerTests
     [InlineData(200, 3, Lost, "503", "200")]
     [InlineData(503, 4, "503", "503", "503", "503", "200")]
     [InlineData(403, 1, "403 <Code>AccessDenied</Code>", "200")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Call_ThatFails_IsRepeatedOnlyWhereThatMayHelp(int status, int attempts, params string[] answers)
     {
         var remaining = new Queue<string>(answers);

@@ -119,6 +119,7 @@ public sealed class SessionTunnelTests : IDisposable
     [InlineData("1.2.497.0", "takes the session's token as an argument")]
     [InlineData("1.2.54.0", "takes the session's token as an argument")]
     [InlineData("what?", "does not print its version")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plugin_OfAVersion_IsUsedOnlyWhenItTakesTheTokenFromItsEnvironment(string version, string? why)
     {
         var refusal = await Plugin(version: version).WhyUnusableAsync(TestContext.Current.CancellationToken);

@@ -109,6 +109,7 @@ public sealed class SsmAccessTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Node_ThatIsGone_IsUnreachableSoThatAWriteMayGoToTheNext()
     {
         using var node = new ScriptedNode(201, """{"_id":"1","result":"created"}""");
@@ -128,6 +129,7 @@ public sealed class SsmAccessTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Read_AnswerOfSendCommandLost_IsAskedAgain()
     {
         using var node = new ScriptedNode(200, Answers.Root);
@@ -275,6 +277,7 @@ public sealed class SsmAccessTests : IDisposable
 
     /// <summary>Snapshots of earlier releases hold the checksum that the direct way makes.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Digest_OnTheBastion_IsThatOfTheDirectWay()
     {
         const string page = """

@@ -63,6 +63,7 @@ public sealed class ClusterReadingTests : IDisposable
     [InlineData(4096, 573, "-1", "low=1t", false)]
     [InlineData(4096, 51, "-1", "low=50gb", true)]
     [InlineData(100, 9, "200GB", "", true, "data_frozen")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Disk_OfAnySize_IsJudgedByTheWatermarkInForce(
         long totalGiB, long freeGiB, string? defaultHeadroom, string given, bool passes, string role = "data")
     {

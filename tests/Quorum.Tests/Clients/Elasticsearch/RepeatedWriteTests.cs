@@ -42,6 +42,7 @@ public sealed class RepeatedWriteTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Index_WhosePrimariesStartSlowly_IsCreatedWithOneRequest()
     {
         _refusal = (HttpStatusCode.BadRequest, "resource_already_exists_exception");

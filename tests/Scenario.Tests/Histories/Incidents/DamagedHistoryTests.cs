@@ -42,7 +42,6 @@ public sealed class DamagedHistoryTests : IncidentScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task List_ThatRelease140HasRewritten_IsRebuiltBeforeAndAfterARollback()
     {
         var badCommit = Team.Head[..8];

@@ -68,6 +68,7 @@ public sealed class WriterPropertyTests
     [InlineData("lines-2", false, false)]
     [InlineData("unrelated", true, false)]
     [InlineData("unrelated", false, true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsLinesOnlyAgainstItsPlan(string successor, bool followsPlan, bool dropsLines)
     {
         await using var lab = await Lab.OpenAsync(Shape.WithBooks);

@@ -27,7 +27,6 @@ public sealed class RenamedIndexTests : LifecycleScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OldWriteIndex_BesideAShrunkenIndex_StillRollsOver()
     {
         var series = new ManagedSeries(Lab, "app");

@@ -54,6 +54,7 @@ public sealed class DenialTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Create_ThatWasKilledAndMayNotBeLookedUp_NamesThePermissionAndTheRemedy()
     {
         await Lab.MustAsync("LocalUp");
@@ -89,6 +90,7 @@ public sealed class DenialTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Provider_OfThisClusterThatTheStackLacks_IsAdopted()
     {
         await Lab.MustAsync(ProvisionWithGitHub);
@@ -101,6 +103,7 @@ public sealed class DenialTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Provider_ThatOthersCreateAfterTheLookup_GetsTheSameAdvice()
     {
         await Lab.MustAsync(ProvisionWithGitHub);
