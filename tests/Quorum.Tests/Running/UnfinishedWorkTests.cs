@@ -96,8 +96,8 @@ public sealed class UnfinishedWorkTests
     [InlineData("POST", "/books/_search", "None")]
     [InlineData("POST", "/_ingest/pipeline/_simulate", "None")]
     [InlineData("PUT", "/_snapshot/quorum/nightly", "Prepares")]
-    [InlineData("POST", "/_snapshot/quorum/nightly/_restore", "Lasts")]
-    [InlineData("POST", "/_an_api_of_a_later_version", "Lasts")]
+    [InlineData("POST", "/_snapshot/quorum/nightly/_restore", "Lasting")]
+    [InlineData("POST", "/_an_api_of_a_later_version", "Lasting")]
     public void Call_ToElasticsearch_CountsAsAChangeUnlessItIsKnownNotTo(string method, string path, string change) =>
         Assert.Equal(change, $"{ElasticsearchChanges.Of(new(method), path)}");
 

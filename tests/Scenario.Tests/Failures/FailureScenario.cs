@@ -45,19 +45,19 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     /// <summary>The reason why the scenario needs real processes, or null if it can run in memory.</summary>
     public string? WhyNeedsProcess { get; init; }
 
-    /// <summary>The follower's first command.</summary>
+    /// <summary>The operator's first command.</summary>
     public string FirstCommand { get; init; } = "Status";
 
     /// <summary>Manual steps. Each step runs once, when the advice being followed contains its words.</summary>
     public (string Words, Func<Lab, Task> Do)[] ManualSteps { get; init; } = [];
 
-    /// <summary>Phrases that mark advice which does not apply to this scenario. The follower skips lines that contain them.</summary>
+    /// <summary>Phrases that mark advice which does not apply to this scenario. The operator skips lines that contain them.</summary>
     public string[] SkippedAdvice { get; init; } = [];
 
-    /// <summary>Whether the follower runs only the first command in each line of advice before running <c>Status</c> again.</summary>
+    /// <summary>Whether the operator runs only the first command in each line of advice before running <c>Status</c> again.</summary>
     public bool RunsOnlyFirstCommand { get; init; }
 
-    /// <summary>A callback that runs before each of the follower's commands, e.g. to check the cluster before a confirmation.</summary>
+    /// <summary>A callback that runs before each of the operator's commands, e.g. to check the cluster before a confirmation.</summary>
     public Func<Lab, string, Task>? BeforeEachCommand { get; init; }
 
     /// <summary>Regular expressions that must all match the output, which includes the output of the set-up.</summary>
@@ -72,7 +72,7 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     /// <summary>Additional checks of the final state.</summary>
     public Func<Lab, Task>? FinalChecks { get; init; }
 
-    /// <returns>The commands that the follower ran, and the cluster's final state.</returns>
+    /// <returns>The commands that the operator ran, and the cluster's final state.</returns>
     /// <exception cref="GuaranteeViolatedException">The scenario failed. The message includes all output.</exception>
     /// <remarks>The output is saved in <c>artifacts/bad-days</c>.</remarks>
     public async Task<string> RunAsync(Lab lab)

@@ -61,7 +61,7 @@ internal static partial class RunbookSymptoms
         return joined.All(slot => ElasticsearchVersion.Parse(slot.Version) < newest);
     }
 
-    /// <summary>Reads the journal file directly, because a command would move the damaged part aside before the follower sees it.</summary>
+    /// <summary>Reads the journal file directly, because a command would move the damaged part aside before the operator sees it.</summary>
     private static Task<bool> HasDamagedJournalAsync(Lab lab)
     {
         var journal = RepositoryCopy.Read(Path.Combine(lab.Settings.LocalFolder, "state", "journal"));

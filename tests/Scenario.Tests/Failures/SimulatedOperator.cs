@@ -16,7 +16,7 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
     private readonly List<string> _followedCommands = [];
     private readonly List<(string Words, Func<Lab, Task> Do)> _manualSteps = [.. scenario.ManualSteps];
 
-    /// <summary>A line of advice at which the follower stops, because the work is already done when that line appears.</summary>
+    /// <summary>A line of advice at which the operator stops, because the work is already done when that line appears.</summary>
     public string? StopAtAdvice { get; init; }
 
     /// <summary>Overrides how commands are run, for example to use an IAM role instead of the lab's administrator.</summary>

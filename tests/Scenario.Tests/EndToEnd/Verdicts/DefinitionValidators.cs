@@ -13,7 +13,7 @@ using static Quorum.Testing.GuaranteeViolatedException;
 namespace Quorum.Scenarios.EndToEnd.Verdicts;
 
 /// <summary>
-/// Submits the same definitions to Plan and to a node. A verdict is the reason for a rejection, or null if the definition is accepted.
+/// Submits the same definitions to Plan and to a node. Each gives the reason for a rejection, or null if the definition is accepted.
 /// </summary>
 internal sealed class DefinitionValidators(
     ElasticsearchClient client, ElasticsearchVersion version, CancellationToken cancellation)
