@@ -89,9 +89,9 @@ public static partial class BilledItems
             .ToList();
         var slots = quorumMetrics.Select(metric => metric.Slot).Where(slot => slot is not null).Distinct().ToList();
         var dashboardMetrics = from dashboard in graph.OfType("aws:cloudwatch/dashboard:Dashboard")
-                    from search in MetricSearchPattern().Matches(dashboard.Text("dashboardBody") ?? "")
-                    from slot in search.Groups["slot"].Success ? slots : [null]
-                    select ((string?)search.Groups["name"].Value, slot);
+                               from search in MetricSearchPattern().Matches(dashboard.Text("dashboardBody") ?? "")
+                               from slot in search.Groups["slot"].Success ? slots : [null]
+                               select ((string?)search.Groups["name"].Value, slot);
         return quorumMetrics.Union(dashboardMetrics).Count();
     }
 

@@ -83,9 +83,9 @@ internal static class DataChecks
             shard => shard.Count() == 1 && IlmWork.IsIntermediateIndex(shard.First().Index, replicated));
         var unreplicatedCount = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
         var singleZoneShards = from shard in shards
-                     where ZoneCount(shard, seen.Zones) < 2 && !IsBeingCreated(shard)
-                     let started = shard.Count(copy => copy.Serves)
-                     select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
+                               where ZoneCount(shard, seen.Zones) < 2 && !IsBeingCreated(shard)
+                               let started = shard.Count(copy => copy.Serves)
+                               select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
         return singleZoneShards.ToList() is { Count: > 0 } found
             ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {ShortList(found)}")
             : Pass($"{Words.Count(shards.Count, "shard")}, each in two zones or more"
