@@ -16,7 +16,7 @@ internal sealed class CopyMeter(IClock clock)
         {
             Fraction = total > 0 ? Math.Min(1, (double)copied / total) : step.Fraction,
             Detail = Words.List(new[] { step.Detail, $"{Words.Size(copied)} of {Words.Size(total)}" }.OfType<string>()),
-            Left = secondsLeft >= 1 ? $"about {Words.Seconds(secondsLeft)} left" : null,
+            Left = secondsLeft >= 1 ? $"about {Words.RoundedSeconds(secondsLeft)} left" : null,
         };
     }
 }

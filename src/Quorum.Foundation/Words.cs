@@ -42,7 +42,7 @@ internal static class Words
     };
 
     /// <summary>Like <see cref="RoundedDuration"/>, for an estimate that may be too large for a <see cref="TimeSpan"/>.</summary>
-    public static string Seconds(double seconds) => RoundedDuration(TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue)));
+    public static string RoundedSeconds(double seconds) => RoundedDuration(TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue)));
 
     public static string Size(double bytes) => bytes switch
     {

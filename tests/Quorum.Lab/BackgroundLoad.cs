@@ -24,7 +24,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 
     private readonly Lab _lab;
     private readonly SeededRandom _random;
-    private readonly CancellationTokenSource _end = new();
+    private readonly CancellationTokenSource _stopSource = new();
     private readonly Queue<IndexState> _rolledIndices = [];
     private Task _generatorTask = Task.CompletedTask;
 
@@ -61,9 +61,9 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         (_lab.Conditions.LimitsRates, _lab.Conditions.TunnelRate) = (false, null);
-        await _end.CancelAsync();
+        await _stopSource.CancelAsync();
         await _generatorTask;
-        _end.Dispose();
+        _stopSource.Dispose();
     }
 
     private async Task CreateLargeIndicesAsync()
@@ -81,11 +81,11 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 
     private async Task GenerateAsync()
     {
-        for (var tick = 0; !_end.IsCancellationRequested; tick++)
+        for (var tick = 0; !_stopSource.IsCancellationRequested; tick++)
         {
             if (!IsPaused) await RunRandomEventAsync(tick);
 
-            await _lab.Clock.Delay(TickInterval * (0.5 + _random.NextDouble()), _end.Token)
+            await _lab.Clock.Delay(TickInterval * (0.5 + _random.NextDouble()), _stopSource.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -22,9 +22,9 @@ internal sealed record ClientObservations(
 /// <summary>Two clients that write documents and monitor health. They share no code with Quorum, and survive a killed runner.</summary>
 internal sealed class ExternalClients(Lab lab, HttpClient http)
 {
-    private const int Indices = 4, CopiesPerShard = 2;
+    private const int IndexCount = 4, CopiesPerShard = 2;
     private const string SettledHealthPath = "/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s";
-    private const string State =
+    private const string MasterStatePath =
         "/_cluster/state/master_node,metadata?local=true&filter_path=master_node,metadata.cluster_coordination.last_committed_config";
 
     private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(100);
@@ -33,12 +33,12 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
     private Uri? _lastRespondingNode;
     private int _lastDocumentId;
 
-    private static string Index(int number) => $"outside-{number % Indices}";
+    private static string Index(int number) => $"outside-{number % IndexCount}";
 
     /// <summary>Writes and monitors during a change, then checks that every acknowledged document is in every shard copy.</summary>
     public async Task<ClientObservations> ObserveDuringAsync(Func<Task> change)
     {
-        for (var number = 0; _lastDocumentId == 0 && number < Indices; number++)
+        for (var number = 0; _lastDocumentId == 0 && number < IndexCount; number++)
             await RequireAsync(HttpMethod.Put, $"/{Index(number)}", new { settings = new { number_of_replicas = CopiesPerShard - 1 } });
         await RequireAsync(HttpMethod.Get, SettledHealthPath);
         var (before, changeTask) = (_acknowledged.Count, change());
@@ -62,7 +62,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
         DateTimeOffset? masterLostAt = null;
         for (; !change.IsCompleted; await lab.Clock.Delay(RequestInterval, lab.Cancellation))
         {
-            if (await RequestAsync(HttpMethod.Get, State, requiredField: "master_node") is not { } state)
+            if (await RequestAsync(HttpMethod.Get, MasterStatePath, requiredField: "master_node") is not { } state)
             {
                 masterLostAt ??= lab.Clock.Now;
                 continue;

@@ -10,9 +10,9 @@ namespace Quorum.Testing;
 /// <summary>
 /// A deployment that changes the slots or their roles. Its runner is killed at each new step and restarted, until a run exits on its own.
 /// </summary>
-/// <param name="KilledAt">The progress messages of the steps at which the runner was killed.</param>
+/// <param name="KilledAtSteps">The progress messages of the steps at which the runner was killed.</param>
 /// <param name="Output">The combined output of all runs.</param>
-internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool Succeeded, string Output)
+internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAtSteps, bool Succeeded, string Output)
 {
     public static async Task<KilledRunner> DeployAsync(Lab lab)
     {

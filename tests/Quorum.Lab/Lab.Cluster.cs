@@ -20,7 +20,7 @@ internal sealed partial class Lab
 
     public const string SecurityIndex = ".security-7";
 
-    public const int BookCount = 60, Shards = 3;
+    public const int BookCount = 60, ShardCount = 3;
 
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
@@ -99,11 +99,11 @@ internal sealed partial class Lab
 
     public async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await SendAsync("GET", path))!;
 
-    /// <summary>Creates an index with <see cref="Shards"/> shards, and fills it with documents.</summary>
+    /// <summary>Creates an index with <see cref="ShardCount"/> shards, and fills it with documents.</summary>
     public async Task FillAsync(string index, int documents, int replicas)
     {
         var client = await ClientAsync();
-        await client.CreateIndexAsync(index, Shards, replicas, Cancellation);
+        await client.CreateIndexAsync(index, ShardCount, replicas, Cancellation);
         await client.WaitAsync("wait_for_status=green", TimeSpan.FromMinutes(1), Cancellation, index);
         var sources = Enumerable.Range(1, documents).Select(n => KeyValuePair.Create($"{n}", $$"""{"title":"Book {{n}}"}"""));
         await client.BulkCreateAsync(index, sources, Cancellation);

@@ -9,7 +9,7 @@ namespace Quorum.Testing;
 // Helpers for scenarios that check a command's result or exception instead of its output.
 internal sealed partial class Lab
 {
-    public static SynchronousProgress<StageProgress> Quiet { get; } = new(_ => { });
+    public static SynchronousProgress<StageProgress> SilentProgress { get; } = new(_ => { });
 
     /// <summary>The progress of the last <see cref="DeployAsync"/>.</summary>
     public List<string> ProgressMessages { get; } = [];

@@ -16,13 +16,14 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
         .Where(line => !skipPhrases.Any(phrase => line.Contains(phrase, StringComparison.Ordinal)))
         .Select(line => new PrintedAdvice(line,
         [
-            .. Command.Matches(line).Where((match, position) => position == 0 || match.Groups["then"].Success)
+            .. CommandPattern.Matches(line).Where((match, position) => position == 0 || match.Groups["then"].Success)
                 .Select(CommandText),
         ]))
         .FirstOrDefault(advice => advice.Commands.Count > 0);
 
     /// <summary>Returns the arguments of every command that appears anywhere in a text.</summary>
-    public static IReadOnlyList<string[]> AllCommands(string text) => [.. Command.Matches(text).Select(CommandText).Select(SplitArguments)];
+    public static IReadOnlyList<string[]> AllCommands(string text) =>
+        [.. CommandPattern.Matches(text).Select(CommandText).Select(SplitArguments)];
 
     /// <summary>Splits a command line into arguments, as a shell does.</summary>
     public static string[] SplitArguments(string command) => [.. ArgumentPattern.Matches(command).Select(match => match.Value.Trim('\''))];
@@ -34,7 +35,8 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     public void ApplyEdits(Lab lab)
     {
         if (GitSwitchPattern.Match(Line) is { Success: true } gitSwitch) lab.Git("switch", "--detach", gitSwitch.Groups["commit"].Value);
-        foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.PathOf(copy.Groups["from"].Value), lab.PathOf(copy.Groups["to"].Value));
+        foreach (Match copy in CopyPattern.Matches(Line))
+            File.Copy(lab.PathOf(copy.Groups["from"].Value), lab.PathOf(copy.Groups["to"].Value));
         foreach (Match set in SetParameterPattern.Matches(Line))
             lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
         foreach (Match option in SetInfraOptionPattern.Matches(Line))
@@ -46,7 +48,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     [GeneratedRegex(
         @"(?<then>then:? (run )?)?(git switch --detach \w+ && )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
         + @"|--[a-z-]+( (?!finishes )('[^']*'|[^\s,;'-][^\s,;)]*(?<!:)))?))+)")]
-    private static partial Regex Command { get; }
+    private static partial Regex CommandPattern { get; }
 
     [GeneratedRegex(@"'[^']*'|\S+")]
     private static partial Regex ArgumentPattern { get; }
@@ -55,7 +57,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     private static partial Regex GitSwitchPattern { get; }
 
     [GeneratedRegex(@"copy (?<from>\.nuke/\S+\.json) to (?<to>\.nuke/\S+\.json)")]
-    private static partial Regex Copy { get; }
+    private static partial Regex CopyPattern { get; }
 
     [GeneratedRegex(@"set (?<name>[A-Z]\w+) to (?<value>\S+) in (?<file>\.nuke/\S+\.json)")]
     private static partial Regex SetParameterPattern { get; }

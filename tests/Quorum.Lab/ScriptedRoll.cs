@@ -17,10 +17,10 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
     private readonly TimeSpan _pollInterval = RollPolicies.For(lab.Settings).Poll.Longest;
 
     /// <summary>https://www.elastic.co/guide/en/elasticsearch/reference/8.17/restart-cluster.html#restart-cluster-rolling</summary>
-    public static Task<RollMeasurement> WaitingForGreenAsync(Lab lab) => RunAsync(lab, waitsForShards: true);
+    public static Task<RollMeasurement> RunWaitingForGreenAsync(Lab lab) => RunAsync(lab, waitsForShards: true);
 
     /// <summary>The next one as soon as the last one is in the cluster again, whatever its shards do.</summary>
-    public static Task<RollMeasurement> WithoutWaitingAsync(Lab lab) => RunAsync(lab, waitsForShards: false);
+    public static Task<RollMeasurement> RunWithoutWaitingAsync(Lab lab) => RunAsync(lab, waitsForShards: false);
 
     private static async Task<RollMeasurement> RunAsync(Lab lab, bool waitsForShards)
     {
@@ -64,7 +64,7 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
         var stopRequestedAt = lab.Clock.Now;
         await aws.Ecs.UpdateServiceAsync(
             new() { Cluster = lab.Settings.EcsClusterName, Service = node.Name, ForceNewDeployment = true }, lab.Cancellation);
-        var (left, started) = await UntilRejoinedAsync(node);
+        var (leftAt, started) = await UntilRejoinedAsync(node);
 
         var joined = lab.Clock.Now;
         if (waitsForShards)
@@ -75,18 +75,18 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
         }
 
         var recovered = lab.Clock.Now;
-        return RestartTimes.InOrder(node.Name, beganAt, stopRequestedAt, left ?? stopRequestedAt, started, joined, recovered, recovered);
+        return RestartTimes.InOrder(node.Name, beganAt, stopRequestedAt, leftAt ?? stopRequestedAt, started, joined, recovered, recovered);
     }
 
     /// <returns>When a poll first missed the node, and when its new process started.</returns>
     private async Task<(DateTimeOffset? Left, DateTimeOffset Started)> UntilRejoinedAsync(NodeInfo node)
     {
-        DateTimeOffset? left = null;
+        DateTimeOffset? leftAt = null;
         while (true)
         {
             var started = await StartTimeAsync(node.Name);
-            if (started is null) left ??= lab.Clock.Now;
-            else if (started != node.Started) return (left, started.Value);
+            if (started is null) leftAt ??= lab.Clock.Now;
+            else if (started != node.Started) return (leftAt, started.Value);
 
             await lab.Clock.Delay(_pollInterval, lab.Cancellation);
         }

@@ -7,7 +7,7 @@ namespace Quorum.Rehearsal.Tests;
 /// <summary>Deliberate bugs in reshaping (changing a cluster's slots or roles), each with the invariant that must detect it.</summary>
 internal static class PlantedReshapingBugs
 {
-    public static readonly (string Name, string Breaks, Hooks Bug)[] All =
+    public static readonly (string Name, string Invariant, Hooks Bug)[] All =
     [
         ("take a marked slot for empty", "emptied-first", AlterView(observed => observed with { Shards = [], Relocating = 0 })),
         ("take a slot that is down for empty", "only-copy", AlterView(observed => observed with

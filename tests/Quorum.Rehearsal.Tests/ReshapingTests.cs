@@ -82,7 +82,7 @@ public sealed class ReshapingTests
     public void PlantedBugs_OfReshaping_AreTheTableInTheDocs()
     {
         var table = "| planted bug | what it breaks |\n|---|---|\n"
-            + string.Concat(PlantedReshapingBugs.All.Select(bug => $"| {bug.Name} | `{bug.Breaks}` |\n"));
+            + string.Concat(PlantedReshapingBugs.All.Select(bug => $"| {bug.Name} | `{bug.Invariant}` |\n"));
         Docs.Planted.Write("reshaping bugs", table);
         Docs.Planted.AssertSame("reshaping bugs", table);
     }

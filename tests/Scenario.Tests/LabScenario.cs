@@ -13,11 +13,11 @@ public abstract class LabScenario : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var test = (IXunitTest)TestContext.Current.Test!;
-        var empty = test.TestMethod.Method.GetCustomAttribute<FromNothingAttribute>()
+        var fromNothing = test.TestMethod.Method.GetCustomAttribute<FromNothingAttribute>()
             ?? GetType().GetCustomAttribute<FromNothingAttribute>();
         var mode = test.Traits.ContainsKey(NeedsProcessAttribute.Trait) ? LabMode.Process : LabMode.Memory;
 
-        Lab = await Lab.OpenAsync(empty?.Shape ?? Shape, mode);
+        Lab = await Lab.OpenAsync(fromNothing?.Shape ?? Shape, mode);
     }
 
     public ValueTask DisposeAsync() => Lab?.DisposeAsync() ?? default;

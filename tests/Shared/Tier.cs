@@ -20,9 +20,9 @@ internal static class Tier
     public const string Scheduled = "Scheduled";
 
     /// <summary>
-    /// Spreads similar slow test cases over two tiers: one in every <c>rows</c> cases gets <c>tier</c>, and the rest get <c>others</c>. The
-    /// split does not depend on the seed, so the scheduled tier always runs the cases that a commit skips.
+    /// Spreads similar slow test cases over two tiers: one in every <c>period</c> cases gets <c>tier</c>, and the rest get
+    /// <c>otherTier</c>. The split does not depend on the seed, so the scheduled tier always runs the cases that a commit skips.
     /// </summary>
-    public static string EveryNth(string tier, int row, int rows, string others = Scheduled) =>
-        row % rows == 0 ? tier : others;
+    public static string EveryNth(string tier, int row, int period, string otherTier = Scheduled) =>
+        row % period == 0 ? tier : otherTier;
 }

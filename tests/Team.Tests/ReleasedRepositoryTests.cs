@@ -9,10 +9,10 @@ public sealed class ReleasedRepositoryTests(Workstation workstation) : IClassFix
 {
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
-    private static readonly string[] Names =
+    private static readonly string[] ReleaseNames =
         [.. Directory.GetFiles(Folder, "repository.tgz", SearchOption.AllDirectories).Select(file => Directory.GetParent(file)!.Name)];
 
-    public static IEnumerable<TheoryDataRow<string>> Releases => Names.Order(StringComparer.Ordinal)
+    public static IEnumerable<TheoryDataRow<string>> Releases => ReleaseNames.Order(StringComparer.Ordinal)
         .Select(name => new TheoryDataRow<string>(name)
             .WithTrait(Tier.Name, name == ReleasedState.Newest ? Tier.EveryCommit : Tier.Scheduled));
 

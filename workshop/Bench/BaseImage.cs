@@ -14,7 +14,7 @@ internal sealed record BaseImage(string Name, Version Version)
     public bool HasSecurity => !Name.StartsWith(QuorumSettings.TestImages, StringComparison.Ordinal);
 
     /// <returns>The newest image, preferring images with security, or the reason why no image is available.</returns>
-    public static async Task<(BaseImage? Image, string WhyNot)> FindAsync(Shell shell)
+    public static async Task<(BaseImage? Image, string SkipReason)> FindAsync(Shell shell)
     {
         if (await shell.WhyNotAsync("docker", "version") is not null) return (null, "no Docker engine answers");
         var names = await shell.RunAsync(

@@ -13,7 +13,7 @@ internal static class BusyCluster
 {
     private const int SeedCount = 48, SlotsPerZone = 10, Indices = 10, ShardsPerIndex = 30, VolumeMiBPerSecond = 500;
     private const long ShardBytes = 50_000_000_000, VolumeBytes = 4L << 40;
-    private const string Type = "m6i.4xlarge";
+    private const string InstanceType = "m6i.4xlarge";
 
     /// <summary>
     /// The background load: two copies rebalance at a time, and an hourly snapshot takes ten minutes. The roll starts at a random point in
@@ -34,8 +34,8 @@ internal static class BusyCluster
         bench.Add(new(heading, "a roll with background load", "min", busy, "one node at a time", RollMinutes(TypicalLoad, setSize: 1)));
         bench.Add(new(heading, "mean time with load, relative to idle", "×", [busy.Average() / idle.Average()]) { Aim = 1.5 });
 
-        var drainHeading = $"Draining 2 TB from 3 slots of {Type} with {VolumeMiBPerSecond} MiB/s, in virtual time";
-        var tunedHours = DrainHours(new SlotBandwidth(Type, VolumeMiBPerSecond).Rate);
+        var drainHeading = $"Draining 2 TB from 3 slots of {InstanceType} with {VolumeMiBPerSecond} MiB/s, in virtual time";
+        var tunedHours = DrainHours(new SlotBandwidth(InstanceType, VolumeMiBPerSecond).RecoveryRate);
         var defaultHours = DrainHours(CopyRate.Default);
         bench.Add(new(drainHeading, "the drain", "h", [tunedHours], "Elasticsearch's default rate", [defaultHours]));
         bench.Add(new(drainHeading, "drain time, relative to the default rate", "", [tunedHours / defaultHours]) { Aim = 0.25 });

@@ -17,10 +17,10 @@ internal static class ContextMemory
             bench.Add(new(Heading, "without an engine", "MB", [peakWithoutEngine]) { Aim = TargetMegabytes });
         }
 
-        var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
+        var (image, skipReason) = await BaseImage.FindAsync(bench.Shell);
         if (image is null)
         {
-            bench.Add(new(Heading, WithEngineLabel, "MB", []) { Aim = TargetMegabytes, Skipped = whyNot });
+            bench.Add(new(Heading, WithEngineLabel, "MB", []) { Aim = TargetMegabytes, Skipped = skipReason });
             return;
         }
         var repository = $"quorum-bench/context-{Environment.ProcessId}";

@@ -22,8 +22,8 @@ internal sealed partial class PublishedTable(string page)
         {
             var benchmark = "";
             return TableLines.Select(line =>
-                (Point: benchmark = HeadingPattern.Match(line) is { Success: true } found ? found.Groups[1].Value : benchmark, line))
-                .Where(each => each.Point.Length > 0).ToLookup(each => each.Point, each => each.line);
+                (Benchmark: benchmark = HeadingPattern.Match(line) is { Success: true } found ? found.Groups[1].Value : benchmark, line))
+                .Where(each => each.Benchmark.Length > 0).ToLookup(each => each.Benchmark, each => each.line);
         }
     }
 

@@ -23,8 +23,8 @@ internal static class RestartLoops
         await lab.Clock.Delay(TargetRegistrationDelay, lab.Cancellation);
 
         var roll = await comparison.RollAsync();
-        await CompareAsync("the loop", ScriptedRoll.WithoutWaitingAsync);
-        await CompareAsync(RollComparison.ElasticsProcedure, ScriptedRoll.WaitingForGreenAsync);
+        await CompareAsync("the loop", ScriptedRoll.RunWithoutWaitingAsync);
+        await CompareAsync(RollComparison.ElasticsProcedure, ScriptedRoll.RunWaitingForGreenAsync);
 
         async Task CompareAsync(string peer, Func<Lab, Task<RollMeasurement>> restart)
         {

@@ -15,7 +15,7 @@ internal sealed class RollComparison(Lab lab)
     private int _rollCount;
 
     /// <returns>A cluster of six nodes with security, or the reason why this machine cannot run the comparison.</returns>
-    public static async Task<(Shape? Shape, string WhyNot)> FindShapeAsync(Shell shell)
+    public static async Task<(Shape? Shape, string SkipReason)> FindShapeAsync(Shell shell)
     {
         var (image, skipReason) = await BaseImage.FindAsync(shell);
         if (image is null) return (null, skipReason);

@@ -29,7 +29,7 @@ internal static class Rolls
             // The order alternates, so that a machine that gets faster or slower favours neither side.
             var isQuorumFirst = int.IsOddInteger(pair);
             if (isQuorumFirst) rolls.Add(await comparison.RollAsync());
-            scriptRuns.Add(await comparison.RunScriptAsync(ScriptedRoll.WaitingForGreenAsync));
+            scriptRuns.Add(await comparison.RunScriptAsync(ScriptedRoll.RunWaitingForGreenAsync));
             if (!isQuorumFirst) rolls.Add(await comparison.RollAsync());
 
             Console.Error.WriteLine($"pair {pair} of {bench.Runs}: {rolls[^1].Seconds:0} s against {scriptRuns[^1].Seconds:0} s");

@@ -21,8 +21,8 @@ internal static class UsersTable
     public static string InsertInto(string page, PublishedTable fullTable)
     {
         var lines = ShownBenchmarks
-            .SelectMany(point => RowsOf(fullTable.Lines[point]).Select(line => (point, line)))
-            .ToLookup(each => each.point, each => each.line);
+            .SelectMany(benchmark => RowsOf(fullTable.Lines[benchmark]).Select(line => (benchmark, line)))
+            .ToLookup(each => each.benchmark, each => each.line);
         return new PublishedTable(page).With($"{fullTable.Caption}\n\n{Header}", ShownBenchmarks, lines);
     }
 

@@ -53,7 +53,7 @@ public interface ITest : IStage
         var run = new TestRun(RootDirectory, label, WorkshopCommands.Say)
         {
             Project = TestProject,
-            RepeatsFailures = tiers is [Tier.Test] && TestName is null && part.Number == 1,
+            IncludesPastFailures = tiers is [Tier.Test] && TestName is null && part.Number == 1,
             Precompiles = tiers is not [Tier.Test] && !part.IsCiSample,
         };
         return Session.RunAndReportAsync(run, IsChosen, part, command);

@@ -38,7 +38,7 @@ public interface ITestContainers : ITest
             foreach (var (_, test) in skipped) Session.PrintLast($"{test.EndToEndName} did not run: {choice.SkipReason(test)}");
 
             // Only the tests that can run are divided, so that no part is empty.
-            var chosen = part.Of([.. selected.Except(skipped)], each => each.Test);
+            var chosen = part.SelectFrom([.. selected.Except(skipped)], each => each.Test);
             rows.Begin([.. endToEndTests.Select(each => each.Test)], [.. chosen.Concat(skipped).Select(each => each.Test)], choice);
             var report = await run.RunAsync(chosen, command.Cancellation);
 

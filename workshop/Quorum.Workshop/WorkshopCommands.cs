@@ -29,8 +29,8 @@ internal static class WorkshopCommands
         this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, TestPart part, CommandRun command)
     {
         var all = await run.ListAsync(command.Cancellation);
-        var chosen = part.Of(all.FindAll(each => isChosen(each.Test)), each => each.Test);
-        if (run.RepeatsFailures) chosen = [.. chosen.Union(run.PastFailuresAmong(all))];
+        var chosen = part.SelectFrom(all.FindAll(each => isChosen(each.Test)), each => each.Test);
+        if (run.IncludesPastFailures) chosen = [.. chosen.Union(run.PastFailuresAmong(all))];
         var report = await RunWithProgressAsync(run, chosen, command);
 
         session.PrintLast($"The seed of the samples: {SampleSeed.Variable}={SampleSeed.Value}");

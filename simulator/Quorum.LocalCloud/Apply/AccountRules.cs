@@ -22,14 +22,15 @@ internal sealed partial class AccountRules(World world, Graph graph)
         ResourceTypes.LaunchTemplate => graph.GroupsOf(resource).SelectMany(group => CheckInstanceType(group, resource)),
         ResourceTypes.Volume => CheckHostName(resource.Slot).Concat(CheckVolume(resource)),
         ResourceTypes.Subnet => CheckSubnet(resource),
-        ResourceTypes.Zone => CheckHostName(resource.AwsName),
-        ResourceTypes.Targets => CheckHealthCheck(resource),
+        ResourceTypes.HostedZone => CheckHostName(resource.AwsName),
+        ResourceTypes.TargetGroup => CheckHealthCheck(resource),
         _ => [],
     });
 
     public IEnumerable<string> DeletionProblems(GraphResource resource)
     {
-        if (NetworkInterfaces.FindInterfaceUsing(resource, graph) is { } user) yield return $"DependencyViolation: {user} still uses it";
+        if (NetworkInterfaces.FindInterfaceUsing(resource, graph) is { } interfaceId)
+            yield return $"DependencyViolation: {interfaceId} still uses it";
         if (resource.Type == ResourceTypes.Subnet && FargateServiceUsing(resource) is { } fargateService)
             yield return $"DependencyViolation: a task of the service {fargateService.Name} still uses it";
         if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
@@ -37,7 +38,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
         if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } attachedInstance
             && IsInTheGraph(attachedInstance))
             yield return $"VolumeInUse: it is attached to {attachedInstance.Id}";
-        if (resource.Type == ResourceTypes.Targets && world.Get<IServiceBalancers>().IsInUse(resource.AwsName))
+        if (resource.Type == ResourceTypes.TargetGroup && world.Get<IServiceBalancers>().IsInUse(resource.AwsName))
             yield return "deleting a service's target group is not modelled by the embedded AWS: on AWS, its next deployment never ends";
 
         if (resource.Type != ResourceTypes.Cluster || world.Get<EcsModel>().FindCluster(resource.AwsName) is not { } cluster) yield break;

@@ -12,7 +12,7 @@ internal sealed class BalancerCalls(World world)
 
     public object Describe(GraphResource balancer) => new { LoadBalancerArn = balancer.Id, AvailabilityZones = ZonesOf(balancer) };
 
-    public string ArnIn(AwsRequest call) =>
+    public string BalancerArnOf(AwsRequest call) =>
         $"arn:aws:elasticloadbalancing:{call.Region}:{World.Account}:loadbalancer/net/{BalancerIn(call).AwsName}/1";
 
     public object SetSubnets(AwsRequest call)

@@ -14,7 +14,8 @@ internal sealed class DeniedTypes
 
     /// <summary>Returns true for an operation that looks a denied type up, such as <c>DescribeNatGateways</c>.</summary>
     public bool DeniesLookup(string operation) => All.Select(ShortNameOf).Any(kind =>
-        operation == $"Describe{kind}s" || (kind == ShortNameOf(GraphRoles.ProviderType) && operation == IdentityProviderCalls.Get));
+        operation == $"Describe{kind}s"
+        || (kind == ShortNameOf(GraphRoles.ProviderType) && operation == IdentityProviderCalls.GetOperation));
 
     private static string ShortNameOf(string type) => type.Split(':')[^1];
 }

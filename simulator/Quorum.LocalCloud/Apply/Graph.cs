@@ -84,7 +84,7 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
         Inputs["launchTemplate"]?["id"] ?? MixedTemplate?["launchTemplateSpecification"]?["launchTemplateId"];
 
     /// <summary>The instance types that an Auto Scaling group tries in order, or null if it uses the launch template's type.</summary>
-    internal string[]? Types => (MixedTemplate?["overrides"] as JsonArray)?.Select(each => $"{each!["instanceType"]}").ToArray();
+    internal string[]? InstanceTypes => (MixedTemplate?["overrides"] as JsonArray)?.Select(each => $"{each!["instanceType"]}").ToArray();
 
     /// <summary>
     /// The On-Demand percentage of a mixed instances policy. Pulumi's AWS provider sends 0 if the instances distribution omits the
@@ -101,7 +101,7 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
     internal IEnumerable<string> TargetGroups => (Inputs[TargetGroupsInput] as JsonArray ?? []).Select(arn => $"{arn}");
 
     internal bool IsTargetGroup(string arn) =>
-        Type == ResourceTypes.Targets && arn.Contains($":targetgroup/{AwsName}/", StringComparison.Ordinal);
+        Type == ResourceTypes.TargetGroup && arn.Contains($":targetgroup/{AwsName}/", StringComparison.Ordinal);
 
     private JsonNode? MixedTemplate => Inputs["mixedInstancesPolicy"]?["launchTemplate"];
 

@@ -5,14 +5,14 @@ namespace Quorum.LocalCloud.Apply;
 /// <summary>Handles IAM's call that reads an OpenID Connect provider.</summary>
 internal static class IdentityProviderCalls
 {
-    public const string Get = "GetOpenIDConnectProvider";
+    public const string GetOperation = "GetOpenIDConnectProvider";
 
     private const string ArnField = "OpenIDConnectProviderArn";
 
     public static void Map(ResourceStore store, AwsOperations operations)
     {
         operations.AddService(AwsXml.Iam, "iam", call => [new($"iam:{call.Operation}", call.Required(ArnField))]);
-        operations.Add(AwsXml.Iam, Get, call =>
+        operations.Add(AwsXml.Iam, GetOperation, call =>
         {
             var issuer = call.Required(ArnField).Split(":oidc-provider/")[^1];
             var provider = store.Graph.OfType(GraphRoles.ProviderType).FirstOrDefault(each => each.Text("url") == $"https://{issuer}")

@@ -15,7 +15,7 @@ internal sealed class LookupArea(ResourceStore store)
     public const string KeyStateInput = "keyState";
 
     private const string KmsTargetPrefix = "TrentService";
-    private const string Association = "aws:ec2/routeTableAssociation:RouteTableAssociation";
+    private const string RouteTableAssociation = "aws:ec2/routeTableAssociation:RouteTableAssociation";
     private const string RouteTable = "aws:ec2/routeTable:RouteTable";
     private const string Ingress = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
     private const string Egress = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule";
@@ -33,8 +33,8 @@ internal sealed class LookupArea(ResourceStore store)
 
     private static readonly HashSet<string> ListedTypes =
     [
-        .. TaggedTypes.Select(kind => kind.Type), RouteTable, Ingress, Egress, ResourceTypes.Address,
-        ResourceTypes.Balancer, ResourceTypes.Targets, ResourceTypes.Listener, ResourceTypes.Key, ResourceTypes.Zone,
+        .. TaggedTypes.Select(kind => kind.Type), RouteTable, Ingress, Egress, ResourceTypes.ElasticIp,
+        ResourceTypes.Balancer, ResourceTypes.TargetGroup, ResourceTypes.Listener, ResourceTypes.KmsKey, ResourceTypes.HostedZone,
     ];
 
     public static void Map(World world, AwsOperations operations)
@@ -54,7 +54,7 @@ internal sealed class LookupArea(ResourceStore store)
         ResourceTypes.Volume =>
             inventory.Volumes.Find(volume => volume.Group == inventory.SiteOf(resource.Stack).Key(resource.Slot))?.Id,
         ResourceTypes.LaunchTemplate => inventory.IdFor("lt", inventory.SiteOf(resource.Stack).Key(resource.Id)),
-        Association => $"{resource.Text("subnetId")}/{resource.Text("routeTableId")}",
+        RouteTableAssociation => $"{resource.Text("subnetId")}/{resource.Text("routeTableId")}",
         _ => ListedTypes.Contains(resource.Type) ? resource.Id : null,
     };
 
@@ -68,7 +68,7 @@ internal sealed class LookupArea(ResourceStore store)
 
         operations.Add(AwsXml.Ec2, "DescribeAddresses", call => new
         {
-            addressesSet = ApplyFilters(call, All(ResourceTypes.Address))
+            addressesSet = ApplyFilters(call, All(ResourceTypes.ElasticIp))
                 .Select(address => new { allocationId = address.Id, domain = "vpc", publicIpv4Pool = "amazon" }),
         });
         operations.Add(AwsXml.Ec2, "DescribeRouteTables", call => new
@@ -92,7 +92,7 @@ internal sealed class LookupArea(ResourceStore store)
     private object DescribeRouteTable(GraphResource table) => new
     {
         routeTableId = table.Id,
-        associationSet = store.Graph.StackContaining(table).OfType(Association)
+        associationSet = store.Graph.StackContaining(table).OfType(RouteTableAssociation)
             .Where(each => each.Text("routeTableId") == table.Id)
             .Select(each => new { routeTableAssociationId = each.Id, routeTableId = table.Id, subnetId = each.Text("subnetId") }),
     };
@@ -114,7 +114,7 @@ internal sealed class LookupArea(ResourceStore store)
         const string service = "elasticloadbalancing";
         var balancers = new BalancerCalls(world);
         operations.AddService(AwsXml.Balancing, service, call =>
-            [new($"{service}:{call.Operation}", call.Operation == "SetSubnets" ? balancers.ArnIn(call) : Right.Any)]);
+            [new($"{service}:{call.Operation}", call.Operation == "SetSubnets" ? balancers.BalancerArnOf(call) : Right.Any)]);
         operations.Add(AwsXml.Balancing, "SetSubnets", balancers.SetSubnets);
         operations.Add(AwsXml.Ec2, "DescribeVpcEndpointConnections", balancers.DescribeConnections);
         operations.Add(AwsXml.Balancing, "DescribeLoadBalancers", call => new
@@ -125,7 +125,7 @@ internal sealed class LookupArea(ResourceStore store)
         {
             TargetGroups = AwsRequest.Items(call.Body["TargetGroupArns"]?["member"]) is [var arn]
                 ? new[] { world.Get<IServiceBalancers>().Describe($"{arn}") }
-                : [new { TargetGroupArn = FindByName(call, ResourceTypes.Targets, "TargetGroupNotFound").Id }],
+                : [new { TargetGroupArn = FindByName(call, ResourceTypes.TargetGroup, "TargetGroupNotFound").Id }],
         });
         operations.Add(AwsXml.Balancing, "DescribeListeners", call => new
         {
@@ -147,10 +147,10 @@ internal sealed class LookupArea(ResourceStore store)
     {
         operations.AddService(KmsTargetPrefix, "kms", call =>
             [new($"kms:{call.Operation}", call.Text("KeyId") is ['a', 'r', 'n', ':', ..] arn ? arn : Right.Any)]);
-        operations.Add(KmsTargetPrefix, "ListKeys", _ => new { Keys = All(ResourceTypes.Key).Select(key => new { KeyId = key.Id }) });
+        operations.Add(KmsTargetPrefix, "ListKeys", _ => new { Keys = All(ResourceTypes.KmsKey).Select(key => new { KeyId = key.Id }) });
         operations.Add(KmsTargetPrefix, "DescribeKey", call =>
         {
-            var key = store.Graph.ById(ResourceTypes.Key, call.Required("KeyId").Split('/')[^1])
+            var key = store.Graph.ById(ResourceTypes.KmsKey, call.Required("KeyId").Split('/')[^1])
                 ?? throw new AwsException("NotFoundException", "The key does not exist");
             var state = key.Text(KeyStateInput) ?? "Enabled";
             return new { KeyMetadata = new { KeyId = key.Id, Description = key.Text("description"), KeyState = state } };

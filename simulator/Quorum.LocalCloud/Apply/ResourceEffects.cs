@@ -28,7 +28,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.Cluster: _ecs.CreateCluster(resource.AwsName); break;
             case ResourceTypes.LogGroup: world.Get<LogStore>().CreateGroup(resource.AwsName); break;
             case ResourceTypes.Parameter: PutParameter(resource); break;
-            case ResourceTypes.Zone: SiteOf(resource).PrivateZone = resource.AwsName; break;
+            case ResourceTypes.HostedZone: SiteOf(resource).PrivateZone = resource.AwsName; break;
             case ResourceTypes.Volume: PutVolume(resource); break;
             case ResourceTypes.LaunchTemplate: PutTemplate(resource); break;
             case ResourceTypes.Group: PutGroup(resource); break;
@@ -43,7 +43,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         {
             case ResourceTypes.Cluster: RemoveCluster(resource.AwsName); break;
             case ResourceTypes.Parameter: world.Get<ParameterStore>().Delete(resource.AwsName); break;
-            case ResourceTypes.Zone: RemoveDnsRecords(SiteOf(resource)); break;
+            case ResourceTypes.HostedZone: RemoveDnsRecords(SiteOf(resource)); break;
             case ResourceTypes.Volume when resource.Slot.Length > 0: RemoveVolume(KeyOf(resource)); break;
             case ResourceTypes.LaunchTemplate: inventory.Templates.RemoveAll(each => each.Id == IdOf("lt", resource)); break;
             case ResourceTypes.Group: RemoveGroup(KeyOf(resource)); break;
@@ -117,8 +117,8 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
                 world.Get<NetworkBalancers>().Reconcile();
                 break;
         }
-        if (type is ResourceTypes.Targets) MarkMissingTargetGroups();
-        if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.LaunchTemplate) inventory.MarkChanged();
+        if (type is ResourceTypes.TargetGroup) MarkMissingTargetGroups();
+        if (type is ResourceTypes.HostedZone or ResourceTypes.Volume or ResourceTypes.LaunchTemplate) inventory.MarkChanged();
     }
 
     private void MarkMissingTargetGroups()
@@ -137,7 +137,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         const int defaultInterval = 30, defaultThreshold = 3;
         if (!stack.OfType(ResourceTypes.Balancer).Any(each => each.Text("loadBalancerType") != "application")) return null;
         if (stack.OfType(ResourceTypes.Listener).FirstOrDefault(IsLayer4) is not { } listener) return null;
-        if (stack.OfType(ResourceTypes.Targets).FirstOrDefault(IsLayer4) is not { } targetGroup) return null;
+        if (stack.OfType(ResourceTypes.TargetGroup).FirstOrDefault(IsLayer4) is not { } targetGroup) return null;
         var groups = stack.OfType(ResourceTypes.Group);
         var port = targetGroup.Number("port")!.Value;
         return new(
@@ -194,11 +194,13 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         if (versions.Count == 0 || versions[^1].Content != contentHash)
         {
             // The instance profile can be specified by ARN or by name. The infrastructure program uses the ARN.
-            var named = resource.Inputs["iamInstanceProfile"] is { } profileInput ? $"{profileInput["arn"] ?? profileInput["name"]}" : "";
+            var profileArnOrName = resource.Inputs["iamInstanceProfile"] is { } profileInput
+                ? $"{profileInput["arn"] ?? profileInput["name"]}"
+                : "";
             var script = Convert.FromBase64String(resource.Text("userData") ?? "");
             versions.Add(new(
                 versions.Count + 1, contentHash, resource.Text("instanceType") ?? "", resource.Text("imageId") ?? "",
-                named[(named.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData")),
+                profileArnOrName[(profileArnOrName.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData")),
                 script.AsSpan().IndexOf("put DiskUsedBytes"u8) >= 0)
             {
                 ReportsMinutes = script.AsSpan().IndexOf("put SnapshotAgeMinutes"u8) >= 0,
@@ -223,7 +225,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             Name = group.AwsName,
             Subnets = new(graph.SubnetsOf(group).ToDictionary(
                 subnet => IdOf("subnet", subnet!), subnet => subnet!.Text("availabilityZone")!)),
-            Types = group.Types,
+            Types = group.InstanceTypes,
             OnDemandShare = group.OnDemandShare,
             LacksTargetGroup = LacksTargetGroup(group),
             IsEmpty = group.Number("desiredCapacity") == 0,

@@ -5,34 +5,34 @@ namespace Quorum.LocalCloud.Apply;
 
 internal static class ResourceTypes
 {
-    public const string Address = "aws:ec2/eip:Eip";
+    public const string ElasticIp = "aws:ec2/eip:Eip";
     public const string Balancer = "aws:lb/loadBalancer:LoadBalancer";
     public const string Bucket = "aws:s3/bucket:Bucket";
     public const string Cluster = "aws:ecs/cluster:Cluster";
     public const string Endpoint = "aws:ec2/vpcEndpoint:VpcEndpoint";
     public const string EndpointService = "aws:ec2/vpcEndpointService:VpcEndpointService";
     public const string Group = "aws:autoscaling/group:Group";
-    public const string Key = "aws:kms/key:Key";
+    public const string KmsKey = "aws:kms/key:Key";
     public const string Listener = "aws:lb/listener:Listener";
     public const string LogGroup = "aws:cloudwatch/logGroup:LogGroup";
     public const string Parameter = "aws:ssm/parameter:Parameter";
     public const string Subnet = "aws:ec2/subnet:Subnet";
-    public const string Targets = "aws:lb/targetGroup:TargetGroup";
+    public const string TargetGroup = "aws:lb/targetGroup:TargetGroup";
     public const string LaunchTemplate = "aws:ec2/launchTemplate:LaunchTemplate";
     public const string Volume = "aws:ebs/volume:Volume";
-    public const string Zone = "aws:route53/zone:Zone";
+    public const string HostedZone = "aws:route53/zone:Zone";
 
     /// <summary>The resource types that affect the behaviour of the embedded AWS. Other types are only recorded.</summary>
     public static readonly HashSet<string> SimulatedTypes =
     [
-        Address, Balancer, Cluster, Group, Listener, LogGroup, Parameter, Subnet, Targets, LaunchTemplate, Volume, Zone,
+        ElasticIp, Balancer, Cluster, Group, Listener, LogGroup, Parameter, Subnet, TargetGroup, LaunchTemplate, Volume, HostedZone,
         AlarmStore.Type, CommandDocuments.Type, GraphTopics.TopicType, GraphTopics.SubscriptionType, .. GraphRoles.Types,
     ];
 
     /// <summary>The resource types that have no unique name. Creating such a resource twice produces a duplicate.</summary>
     public static readonly HashSet<string> WithoutUniqueName =
     [
-        Address, Key, Volume, "aws:ec2/internetGateway:InternetGateway", "aws:ec2/natGateway:NatGateway",
+        ElasticIp, KmsKey, Volume, "aws:ec2/internetGateway:InternetGateway", "aws:ec2/natGateway:NatGateway",
         "aws:ec2/routeTable:RouteTable", "aws:ec2/vpc:Vpc",
     ];
 
@@ -45,7 +45,7 @@ internal static class ResourceTypes
         [Group] = "name",
         [LogGroup] = "name",
         [Parameter] = "name",
-        [Targets] = "name",
+        [TargetGroup] = "name",
         [LaunchTemplate] = "name",
         ["aws:iam/instanceProfile:InstanceProfile"] = "name",
         ["aws:iam/openIdConnectProvider:OpenIdConnectProvider"] = "url",

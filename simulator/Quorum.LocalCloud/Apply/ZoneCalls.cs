@@ -8,9 +8,9 @@ namespace Quorum.LocalCloud.Apply;
 /// <summary>Handles the Route 53 calls for private hosted zones and the slots' DNS records.</summary>
 internal sealed class ZoneCalls(World world)
 {
-    private const string Change = "ChangeResourceRecordSets";
+    private const string ChangeOperation = "ChangeResourceRecordSets";
 
-    private static readonly XNamespace Api = "https://route53.amazonaws.com/doc/2013-04-01/";
+    private static readonly XNamespace ApiNamespace = "https://route53.amazonaws.com/doc/2013-04-01/";
 
     private Graph Account => world.Get<ResourceStore>().Graph;
 
@@ -19,11 +19,13 @@ internal sealed class ZoneCalls(World world)
     public void Map(AwsOperations operations)
     {
         operations.AddService(RestCall.Route53, "route53", call =>
-            [new($"route53:{call.Operation}", call.Operation == Change ? $"arn:aws:route53:::hostedzone/{ZoneIdIn(call)}" : Right.Any)]);
+            [new(
+                $"route53:{call.Operation}",
+                call.Operation == ChangeOperation ? $"arn:aws:route53:::hostedzone/{ZoneIdIn(call)}" : Right.Any)]);
         operations.Add(RestCall.Route53, "ListHostedZonesByVPC", ListZones);
-        operations.Add(RestCall.Route53, "GetHostedZone", Zone);
+        operations.Add(RestCall.Route53, "GetHostedZone", GetHostedZone);
         operations.Add(RestCall.Route53, "ListResourceRecordSets", ListRecords);
-        operations.Add(RestCall.Route53, Change, UpsertSlotRecords);
+        operations.Add(RestCall.Route53, ChangeOperation, UpsertSlotRecords);
     }
 
     private static string ZoneIdIn(AwsRequest call) => call.Required(RestCall.Path).Split('/')[2];
@@ -32,27 +34,31 @@ internal sealed class ZoneCalls(World world)
     {
         var zone = ZoneOf(call);
         var site = Inventory.SiteOf(zone.Stack);
-        var changes = XElement.Parse(call.Required(RestCall.BodyField)).Elements(Api + "ChangeBatch").Elements(Api + "Changes").Elements();
+        var changes = XElement.Parse(call.Required(RestCall.BodyField))
+            .Elements(ApiNamespace + "ChangeBatch")
+            .Elements(ApiNamespace + "Changes")
+            .Elements();
         if (!changes.Any()) throw new AwsException("InvalidInput", "The request has no change.");
 
         var instanceIds = changes.Select(InstanceOf).ToList();
         site.UnnamedInstances?.RemoveAll(instanceIds.Contains);
         Inventory.MarkChanged();
-        return new($"{Change}Response", new XElement("ChangeInfo", new XElement("Status", "PENDING")));
+        return new($"{ChangeOperation}Response", new XElement("ChangeInfo", new XElement("Status", "PENDING")));
 
         string InstanceOf(XElement change)
         {
             string[] fields = ["Action", "Name", "Type", "Value"];
-            var requestText = string.Join(' ', fields.SelectMany(field => change.Descendants(Api + field)).Select(field => field.Value));
+            var requestText = string.Join(
+                ' ', fields.SelectMany(field => change.Descendants(ApiNamespace + field)).Select(field => field.Value));
             return Inventory.SlotsOf(site).FirstOrDefault(each => requestText == $"UPSERT {each.Slot}.{zone.AwsName} A {each.Address}")?.Id
                 ?? throw AwsException.NotModelled("Writing anything but a slot's name with its instance's address");
         }
     }
 
-    private GraphResource ZoneOf(AwsRequest call) => Account.ById(ResourceTypes.Zone, ZoneIdIn(call))
+    private GraphResource ZoneOf(AwsRequest call) => Account.ById(ResourceTypes.HostedZone, ZoneIdIn(call))
         ?? throw new AwsException("NoSuchHostedZone", "No hosted zone has this id.", 404);
 
-    private XElement Zone(AwsRequest call)
+    private XElement GetHostedZone(AwsRequest call)
     {
         var zone = ZoneOf(call);
         var ids = AwsRequest.Items(zone.Inputs["vpcs"]).Select(vpc => new XElement("VPCId", $"{vpc!["vpcId"]}"));
@@ -69,7 +75,7 @@ internal sealed class ZoneCalls(World world)
         var declaredRecords = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
 
         // In the simulator, the hosted zones of different stacks have the same ID, so list the slot records of all matching zones.
-        var slotHostNames = from each in Account.OfType(ResourceTypes.Zone)
+        var slotHostNames = from each in Account.OfType(ResourceTypes.HostedZone)
                             where each.Id == zone.Id
                             from instance in Inventory.SlotsWithDns(Inventory.SiteOf(each.Stack))
                             select $"{instance.Slot}.{each.AwsName}";
@@ -81,7 +87,7 @@ internal sealed class ZoneCalls(World world)
     private XElement ListZones(AwsRequest call)
     {
         var zones =
-            from zone in Account.OfType(ResourceTypes.Zone)
+            from zone in Account.OfType(ResourceTypes.HostedZone)
             where AwsRequest.Items(zone.Inputs["vpcs"]).Any(vpc => $"{vpc!["vpcId"]}" == call.Required("vpcid", "InvalidInput"))
             select new XElement("HostedZoneSummary", new XElement("HostedZoneId", zone.Id), new XElement("Name", $"{zone.AwsName}."));
         return new("ListHostedZonesByVPCResponse", new XElement("HostedZoneSummaries", zones));

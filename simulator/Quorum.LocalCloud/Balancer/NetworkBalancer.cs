@@ -29,10 +29,10 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
         _targets.Clear();
         (_runningConfig, _stop) = (site.Balancer, new CancellationTokenSource());
         if (_runningConfig is not { } balancer) return;
-        var (before, stop, address) = (_runTask, _stop.Token, inventory.BalancerAddressOf(site));
+        var (previousRun, stop, address) = (_runTask, _stop.Token, inventory.BalancerAddressOf(site));
         _runTask = Task.Run(async () =>
         {
-            await before;
+            await previousRun;
             await RunAsync(balancer, address, stop);
         });
     }
@@ -50,7 +50,7 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
         using var route = world.Options.Machine?.OpenBalancer(address, ChooseTarget) ?? network.Open(
             new(IPAddress.Parse(address), balancer.Port),
             async cancellation => await network.ConnectAsync(new(IPAddress.Parse(ChooseTarget()), balancer.TargetPort), cancellation));
-        await CheckAsync(balancer, stop);
+        await RunHealthChecksAsync(balancer, stop);
     }
 
     /// <summary>Picks the target for a new connection. If no target is healthy, all targets are eligible ("fail open" in AWS).</summary>
@@ -64,7 +64,7 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
         return eligible[Random.Shared.Next(eligible.Count)].Instance.Address;
     });
 
-    private async Task CheckAsync(InventoryBalancer balancer, CancellationToken stop)
+    private async Task RunHealthChecksAsync(InventoryBalancer balancer, CancellationToken stop)
     {
         try
         {

@@ -6,10 +6,10 @@ namespace Quorum.LocalCloud.CloudWatch;
 /// <summary>Handles the CloudWatch calls for metrics and alarms, using the AWS JSON protocol.</summary>
 internal static class AlarmArea
 {
-    private const string Target = "GraniteServiceVersion20100801";
+    private const string TargetPrefix = "GraniteServiceVersion20100801";
     private const int MaxRecords = 100;
 
-    private static readonly PageForm Pages = new("MaxRecords", "NextToken", MetricCalls.Invalid, "InvalidNextToken");
+    private static readonly PageForm Paging = new("MaxRecords", "NextToken", MetricCalls.InvalidValueError, "InvalidNextToken");
 
     public static void Map(World world, AwsOperations operations)
     {
@@ -17,20 +17,20 @@ internal static class AlarmArea
         world.Set(store);
         world.Set(new MetricStore());
         world.State.Add(store);
-        operations.AddService(Target, "cloudwatch", r =>
+        operations.AddService(TargetPrefix, "cloudwatch", r =>
         [
             new($"cloudwatch:{r.Operation}", ResourceOf(r), new Dictionary<string, string>
             {
                 ["cloudwatch:namespace"] = r.Text("Namespace") ?? "",
             }),
         ]);
-        operations.Add(Target, "PutMetricData", MetricCalls.Put);
-        operations.Add(Target, "GetMetricData", MetricCalls.Get);
-        operations.Add(Target, "SetAlarmState", r => SetState(store, r));
-        operations.Add(Target, "DescribeAlarmHistory", r => DescribeHistory(store, r));
-        operations.Add(Target, "DescribeAlarms", r =>
+        operations.Add(TargetPrefix, "PutMetricData", MetricCalls.Put);
+        operations.Add(TargetPrefix, "GetMetricData", MetricCalls.Get);
+        operations.Add(TargetPrefix, "SetAlarmState", r => SetState(store, r));
+        operations.Add(TargetPrefix, "DescribeAlarmHistory", r => DescribeHistory(store, r));
+        operations.Add(TargetPrefix, "DescribeAlarms", r =>
         {
-            r.Refuse(MetricCalls.Invalid, "AlarmNames", "ChildrenOfAlarmName", "ParentsOfAlarmName", "ActionPrefix", "NextToken");
+            r.Refuse(MetricCalls.InvalidValueError, "AlarmNames", "ChildrenOfAlarmName", "ParentsOfAlarmName", "ActionPrefix", "NextToken");
             var (prefix, state) = (r.Text("AlarmNamePrefix") ?? "", r.Text("StateValue"));
             return new
             {
@@ -71,12 +71,12 @@ internal static class AlarmArea
 
     private static object DescribeHistory(AlarmStore store, AwsRequest call)
     {
-        call.Refuse(MetricCalls.Invalid, "AlarmTypes", "HistoryItemType", "StartDate", "EndDate");
+        call.Refuse(MetricCalls.InvalidValueError, "AlarmTypes", "HistoryItemType", "StartDate", "EndDate");
         var name = call.Text("AlarmName") ?? throw AwsException.NotModelled("DescribeAlarmHistory without AlarmName");
         var items = store.History.Of(name);
         if (call.Text("ScanBy") != "TimestampAscending") items.Reverse();
 
-        var (page, next) = call.Page(items, Pages, MaxRecords);
+        var (page, next) = call.Page(items, Paging, MaxRecords);
         return new { AlarmHistoryItems = page, NextToken = next };
     }
 }

@@ -7,7 +7,7 @@ namespace Quorum.LocalCloud.CloudWatch;
 /// <summary>PutMetricData and GetMetricData, with the limits of CloudWatch's API reference.</summary>
 internal static class MetricCalls
 {
-    public const string ValidationError = "ValidationError", Invalid = "InvalidParameterValueException";
+    public const string ValidationError = "ValidationError", InvalidValueError = "InvalidParameterValueException";
 
     private const string MissingParameterError = "MissingRequiredParameterException",
         InvalidCombinationError = "InvalidParameterCombinationException";
@@ -19,25 +19,28 @@ internal static class MetricCalls
 
     public static object? Put(AwsRequest request)
     {
-        request.Refuse(Invalid, "EntityMetricData");
+        request.Refuse(InvalidValueError, "EntityMetricData");
         var (metricNamespace, now) = (request.Required("Namespace", MissingParameterError), request.World.UtcNow.ToUnixTimeSeconds());
         Require(
             !metricNamespace.StartsWith("AWS/", StringComparison.Ordinal),
             "The value AWS/ for parameter Namespace is invalid.",
-            Invalid);
+            InvalidValueError);
         Require(request.Items("MetricData").Count > 0, "MetricData is required", MissingParameterError);
         Require(
             request.Items("MetricData").Count <= MaxMetricsPerCall,
             $"MetricData must not have more than {MaxMetricsPerCall} members.",
-            Invalid);
+            InvalidValueError);
         // Validate all data points before storing any of them.
         var data = NestedObjects(request, "MetricData").Select(datum =>
         {
-            datum.Refuse(Invalid, "Values", "Counts", "StorageResolution");
+            datum.Refuse(InvalidValueError, "Values", "Counts", "StorageResolution");
             var time = (long?)(double?)datum.Body["Timestamp"] ?? now;
-            Require(time >= now - 14 * Day, "The parameter Timestamp must specify a time within the past two weeks.", Invalid);
-            Require(time <= now + 2 * Hour, "The parameter Timestamp must specify a time no more than two hours in the future.", Invalid);
-            return (Key: Key(metricNamespace, datum, Invalid), Time: time, Samples: SamplesOf(datum));
+            Require(time >= now - 14 * Day, "The parameter Timestamp must specify a time within the past two weeks.", InvalidValueError);
+            Require(
+                time <= now + 2 * Hour,
+                "The parameter Timestamp must specify a time no more than two hours in the future.",
+                InvalidValueError);
+            return (Key: Key(metricNamespace, datum, InvalidValueError), Time: time, Samples: SamplesOf(datum));
         }).ToList();
         foreach (var (key, time, samples) in data)
         {
@@ -104,7 +107,7 @@ internal static class MetricCalls
         if (!isStatisticSet) return new(Number(datum, "Value", MissingParameterError));
         var samples = new Samples(
             StatisticValue("SampleCount"), StatisticValue("Sum"), StatisticValue("Minimum"), StatisticValue("Maximum"));
-        Require(samples.Count > 0 && samples.Minimum <= samples.Maximum, "The parameter StatisticValues is invalid.", Invalid);
+        Require(samples.Count > 0 && samples.Minimum <= samples.Maximum, "The parameter StatisticValues is invalid.", InvalidValueError);
         return samples;
 
         double StatisticValue(string name) => Number(NestedObject(datum, "StatisticValues"), name, MissingParameterError);
@@ -129,7 +132,7 @@ internal static class MetricCalls
         Require(part.Body[name] is not null, $"{name} is required", codeIfMissing);
         return part.Body[name] is JsonValue value && value.TryGetValue(out double number) && Math.Abs(number) <= Math.Pow(2, 360)
             ? number
-            : throw new AwsException(Invalid, $"The value {part.Body[name]} for parameter {name} is invalid.");
+            : throw new AwsException(InvalidValueError, $"The value {part.Body[name]} for parameter {name} is invalid.");
     }
 
     /// <summary>Wraps a nested structure as a request, so that the same methods can read its fields.</summary>

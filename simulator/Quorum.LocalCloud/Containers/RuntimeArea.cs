@@ -38,7 +38,7 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
 internal static class RuntimeArea
 {
     private const string Simulated = "simulated", Containers = "containers", SimulatedReasonPrefix = "simulated nodes: ";
-    private const string ChooseAnother = "choose another with docker context use, or with DOCKER_HOST";
+    private const string ChooseContextHint = "choose another with docker context use, or with DOCKER_HOST";
     private const int IdBytes = 6;
 
     /// <summary>
@@ -100,7 +100,7 @@ internal static class RuntimeArea
         catch (Exception endpointError)
         {
             // Catch all exceptions: this block only reads Docker's configuration, and the library throws a different type for each error.
-            return SimulatedChoice($"Docker's endpoint cannot be used ({endpointError.Message.TrimEnd('.')}); {ChooseAnother}");
+            return SimulatedChoice($"Docker's endpoint cannot be used ({endpointError.Message.TrimEnd('.')}); {ChooseContextHint}");
         }
 
         var choice = await DetectRuntimeAsync(world.Options.BaseImages, engine, endpoint);
@@ -218,9 +218,9 @@ internal static class RuntimeArea
         SocketException { SocketErrorCode: SocketError.AccessDenied } => $"this user may not use the Docker engine at {endpoint}",
         not (SocketException or TimeoutException or OperationCanceledException) =>
             $"the Docker engine at {endpoint} cannot be used ({cause.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ')}); "
-                + $"fix that, or {ChooseAnother}",
+                + $"fix that, or {ChooseContextHint}",
         _ when endpoint is { Context: null, Address.Scheme: "unix" or "npipe" } => "no Docker engine answers",
-        _ => $"no Docker engine answers at {endpoint}; start it, or {ChooseAnother}",
+        _ => $"no Docker engine answers at {endpoint}; start it, or {ChooseContextHint}",
     };
 
     // Returns the DNS records that the instances' user data writes to the private hosted zone at boot.

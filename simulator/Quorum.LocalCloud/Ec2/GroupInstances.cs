@@ -18,8 +18,8 @@ internal static class GroupInstances
     /// <summary>After a start of this process, or when a zone opens again: replaces instances that ended and have no successor.</summary>
     public static void ResumeReplacements(World world, Inventory inventory)
     {
-        foreach (var ofGroup in inventory.Instances.GroupBy(instance => instance.Group))
-            if (!ofGroup.Any(instance => instance.Runs)) ReplaceLater(world, inventory, ofGroup.Last());
+        foreach (var groupInstances in inventory.Instances.GroupBy(instance => instance.Group))
+            if (!groupInstances.Any(instance => instance.Runs)) ReplaceLater(world, inventory, groupInstances.Last());
         foreach (var instance in inventory.Instances.FindAll(each => each.Runs)) MatchPurchaseOption(world, inventory, instance);
     }
 

@@ -15,7 +15,7 @@ namespace Quorum.LocalCloud.Ec2;
 internal sealed class ScheduledEvents(World world, Inventory inventory) : IStatePart
 {
     private const int MaxIds = 100;
-    private const string Reason = "The instance is running on degraded hardware";
+    private const string RetirementReason = "The instance is running on degraded hardware";
 
     private Dictionary<string, Retirement> _retirements = [];
 
@@ -110,7 +110,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
     private static object DescribeEvent(Retirement retirement) => new
     {
         code = "instance-retirement",
-        description = retirement.IsCancelled ? $"[Canceled] {Reason}" : Reason,
+        description = retirement.IsCancelled ? $"[Canceled] {RetirementReason}" : RetirementReason,
         notBefore = $"{retirement.At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}",
     };
 

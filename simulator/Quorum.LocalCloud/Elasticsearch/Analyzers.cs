@@ -28,7 +28,7 @@ internal static class Analyzers
 
     public static void ValidateTemplate(Dictionary<string, JsonNode> components, JsonNode template)
     {
-        var parts = Definitions.Names(template["composed_of"]).Select(name => components.GetValueOrDefault(name));
+        var parts = Definitions.AsStrings(template["composed_of"]).Select(name => components.GetValueOrDefault(name));
         RequireAnalyzersDefined([.. parts.OfType<JsonNode>(), template]);
     }
 

@@ -41,9 +41,11 @@ internal static class ClusterSettings
     /// that turns the default off.
     /// </summary>
     public static IEnumerable<KeyValuePair<string, string>> Headrooms(ElasticsearchNode node, ClusterState state) =>
-        from mark in new[] { Watermark.Low, Watermark.High, Watermark.Flood }
+        from watermark in new[] { Watermark.Low, Watermark.High, Watermark.Flood }
         where node.Version >= Watermark.FirstVersionWithHeadroom
-        select KeyValuePair.Create($"{mark.Setting}.max_headroom", state.Setting(mark.Setting) is null ? $"{mark.HeadroomGiB}GB" : "-1");
+        select KeyValuePair.Create(
+            $"{watermark.Setting}.max_headroom",
+            state.Setting(watermark.Setting) is null ? $"{watermark.HeadroomGiB}GB" : "-1");
 
     /// <exception cref="RestError">Elasticsearch would reject the setting.</exception>
     public static void Check(RestCall call, string scope, string key, string? value)

@@ -37,7 +37,7 @@ internal static class DefinitionReader
         var body = NormalizeTemplate(call, RequireObject(call.Json(), "index_template", optional, required: "index_patterns"));
         var (name, priority) = (call["name"] ?? "simulate_template", Priority(body));
         foreach (var list in (string[])["index_patterns", "composed_of"])
-            body[list] = new JsonArray([.. Names(body[list]).Select(each => (JsonNode)each)]);
+            body[list] = new JsonArray([.. AsStrings(body[list]).Select(each => (JsonNode)each)]);
         if (body["data_stream"] is JsonObject stream)
             foreach (var flag in (string[])["hidden", "allow_custom_routing"]) stream.TryAdd(flag, false);
         if (RequiredComponents(body).Except(Of(state, Component).Keys).FirstOrDefault() is { } missing)
@@ -46,8 +46,8 @@ internal static class DefinitionReader
         var conflicts =
             from other in Of(state, Template)
             where other.Key != name && Priority(other.Value) == priority
-            from pattern in Names(body["index_patterns"])
-            where Names(other.Value["index_patterns"]).Any(otherPattern => Vocabulary.PatternsOverlap(pattern, otherPattern))
+            from pattern in AsStrings(body["index_patterns"])
+            where AsStrings(other.Value["index_patterns"]).Any(otherPattern => Vocabulary.PatternsOverlap(pattern, otherPattern))
             select $"index template [{name}] has index patterns [{pattern}] matching patterns from existing templates [{other.Key}] "
                 + $"that have the same priority [{priority}], please use a different priority";
         return conflicts.FirstOrDefault() is { } conflict ? throw RestError.Argument(conflict) : body;

@@ -23,7 +23,7 @@ internal static class Definitions
         return all;
     }
 
-    public static string[] Names(JsonNode? node) =>
+    public static string[] AsStrings(JsonNode? node) =>
         node is JsonArray list ? [.. list.Select(item => $"{item}")] : node is null ? [] : [$"{node}"];
 
     public static long Priority(JsonNode template) => long.TryParse($"{template["priority"] ?? 0}", out var priority) && priority >= 0
@@ -32,7 +32,8 @@ internal static class Definitions
 
     /// <summary>Returns the matching index template with the highest priority. The value is null if no template matches.</summary>
     public static KeyValuePair<string, JsonNode> TemplateFor(ClusterState state, string index) => Of(state, Template)
-        .Where(each => Names(each.Value["index_patterns"]).Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, index, false)))
+        .Where(each => AsStrings(each.Value["index_patterns"])
+            .Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, index, false)))
         .OrderByDescending(each => Priority(each.Value))
         .FirstOrDefault();
 
@@ -43,7 +44,7 @@ internal static class Definitions
     public static Dictionary<string, string> SettingsOf(ClusterState state, JsonNode template)
     {
         var (settings, components) = (new Dictionary<string, string>(StringComparer.Ordinal), Of(state, Component));
-        var parts = Names(template["composed_of"]).Select(name => components.GetValueOrDefault(name)).Append(template);
+        var parts = AsStrings(template["composed_of"]).Select(name => components.GetValueOrDefault(name)).Append(template);
         foreach (var (key, value) in parts.SelectMany(part => RestCall.Flatten(part?["template"]?["settings"]))) settings[key] = value!;
         return settings;
     }
@@ -68,5 +69,5 @@ internal static class Definitions
     }
 
     public static IEnumerable<string> RequiredComponents(JsonNode template) =>
-        Names(template["composed_of"]).Except(Names(template["ignore_missing_component_templates"]));
+        AsStrings(template["composed_of"]).Except(AsStrings(template["ignore_missing_component_templates"]));
 }

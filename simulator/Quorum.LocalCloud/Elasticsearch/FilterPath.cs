@@ -69,9 +69,9 @@ public static partial class FilterPath
 
         private Level Match(string name)
         {
-            string[][] left = [.. patterns.SelectMany(pattern => RemainderAfter(pattern, name))];
-            var key = JsonSerializer.Serialize(left);
-            return levels.GetValueOrDefault(key) ?? (levels[key] = new(left, levels));
+            string[][] remaining = [.. patterns.SelectMany(pattern => RemainderAfter(pattern, name))];
+            var key = JsonSerializer.Serialize(remaining);
+            return levels.GetValueOrDefault(key) ?? (levels[key] = new(remaining, levels));
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
 
     private ElasticsearchNode Master => state.Master!;
 
-    public static LifecycleProgress FirstStep(LifecycleProgress progress) => FirstAmong(StepOrder, progress);
+    public static LifecycleProgress FirstStep(LifecycleProgress progress) => FirstApplicableStep(StepOrder, progress);
 
     /// <returns>The next step, or null if the index stays at this one.</returns>
     public LifecycleProgress? RunStep(LifecycleProgress progress, bool isPoll) => progress.Step switch
@@ -52,9 +52,9 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         JsonNode.Parse(progress.CachedPhase ?? "{}")!["actions"] ?? new JsonObject();
 
     private static LifecycleProgress NextStep(LifecycleProgress progress) =>
-        FirstAmong(StepOrder.SkipWhile(step => step != (progress.Action, progress.Step)).Skip(1), progress);
+        FirstApplicableStep(StepOrder.SkipWhile(step => step != (progress.Action, progress.Step)).Skip(1), progress);
 
-    private static LifecycleProgress FirstAmong(IEnumerable<(string Action, string Step)> steps, LifecycleProgress progress)
+    private static LifecycleProgress FirstApplicableStep(IEnumerable<(string Action, string Step)> steps, LifecycleProgress progress)
     {
         var actions = ActionsOf(progress);
         var (action, step) = steps.First(each => each.Action switch

@@ -72,9 +72,9 @@ internal static partial class Mappings
         if ($"{rules?["enabled"]}" == "false") return null;
 
         var vectors = FieldTypes(mappings, "").Where(field => !withVectors && VectorTypes.Contains(field.Value));
-        string[] excluded = [.. Definitions.Names(rules?["excludes"]), .. vectors.Select(field => field.Key)];
+        string[] excluded = [.. Definitions.AsStrings(rules?["excludes"]), .. vectors.Select(field => field.Key)];
         var document = Parse(source);
-        Filter(document, "", Definitions.Names(rules?["includes"]), excluded);
+        Filter(document, "", Definitions.AsStrings(rules?["includes"]), excluded);
         return document;
     }
 

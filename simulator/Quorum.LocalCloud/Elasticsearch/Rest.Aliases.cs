@@ -136,8 +136,8 @@ public sealed partial class Rest
         var (kind, details) = action is JsonObject { Count: 1 } one ? one.First() : default;
         if (kind is not ("add" or "remove") || details is null) throw RestError.NotModelled(call, $"the action {kind}");
 
-        var indexNames = Definitions.Names(details["index"] ?? details["indices"]);
-        var aliases = Definitions.Names(details["alias"] ?? details["aliases"]);
+        var indexNames = Definitions.AsStrings(details["index"] ?? details["indices"]);
+        var aliases = Definitions.AsStrings(details["alias"] ?? details["aliases"]);
         Authorization.Require(
             call.Caller, ChangeAliasesAction, [.. indexNames.Concat(aliases).Where(name => !name.Contains('*'))]);
         foreach (var name in indexNames) RequireConcreteIndex(state, name);

@@ -114,7 +114,7 @@ public sealed partial class Rest
                 Descriptors = descriptors ?? key.Descriptors,
                 OwnersRights = caller.Rights,
             };
-            updated = SecurityDocuments.Text(next) != SecurityDocuments.Text(key);
+            updated = SecurityDocuments.Serialize(next) != SecurityDocuments.Serialize(key);
             return next;
         }
     }
@@ -123,7 +123,7 @@ public sealed partial class Rest
     {
         var caller = RequireCaller(call);
         var filter = ApiKeyFilter.Of(call);
-        if (filter.IsOfAll)
+        if (filter.SelectsAll)
             throw RestError.Invalid(
                 "One of [api key id(s), api key name, username, realm name] must be specified if [owner] flag is false");
 
@@ -138,7 +138,7 @@ public sealed partial class Rest
             RequireSecurityIndex(state);
             foreach (var key in filter.Apply(ApiKeys.All(state), caller).Where(key => key.Invalidation is null))
             {
-                var document = SecurityDocuments.Text(key with { Invalidation = world.UtcNow.ToUnixTimeMilliseconds() });
+                var document = SecurityDocuments.Serialize(key with { Invalidation = world.UtcNow.ToUnixTimeMilliseconds() });
                 var outcome = model.PutSecurity(call.Node, ApiKeys.DocumentId(key.Id), document);
                 if (outcome != UpdateOutcome.Done) return outcome;
                 invalidatedIds.Add(key.Id);

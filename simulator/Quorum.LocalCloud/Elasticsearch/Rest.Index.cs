@@ -186,8 +186,8 @@ public sealed partial class Rest
         var (major, minor) = (call.Node.Version.Major, call.Node.Version.Minor);
         if (key == LifecycleRunner.SkipSetting) return (major, minor) is ( < 8, _) or (8, < 19) or (9, 0);
         // If we have no list of settings for this exact version, an unlisted setting may still be valid.
-        var knowsAll = KnownSettings.For(major, minor).Version == new Version(major, minor);
-        return knowsAll ? !Vocabulary.IndexSettings.Contains(key) : Vocabulary.IndexSettings.Suggest(key) is not null;
+        var hasExactList = KnownSettings.For(major, minor).Version == new Version(major, minor);
+        return hasExactList ? !Vocabulary.IndexSettings.Contains(key) : Vocabulary.IndexSettings.Suggest(key) is not null;
     }
 
     /// <param name="changedIndex">The index whose settings change; null for a new one.</param>

@@ -69,7 +69,7 @@ public sealed partial class Rest
     {
         var template = Definitions.TemplateFor(state, indexOrStreamName).Value;
         var components = template is null ? [] : Definitions.Of(state, Definitions.Component);
-        var parts = Definitions.Names(template?["composed_of"]).Select(name => components.GetValueOrDefault(name))
+        var parts = Definitions.AsStrings(template?["composed_of"]).Select(name => components.GetValueOrDefault(name))
             .Append(template).Select(part => part?["template"]).Append(request);
 
         var mappings = new JsonObject();

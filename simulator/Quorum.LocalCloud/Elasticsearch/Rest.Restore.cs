@@ -129,13 +129,18 @@ public sealed partial class Rest
     private static (SnapshotState State, string[] Features) RequestedState(
         Snapshot snapshot, SnapshotState savedState, RestCall call, JsonObject json)
     {
-        var (withGlobal, named) = ((bool?)json["include_global_state"] == true, JoinedNames(json["feature_states"]) ?? "");
+        var (withGlobal, featureNames) = ((bool?)json["include_global_state"] == true, JoinedNames(json["feature_states"]) ?? "");
         if (withGlobal && savedState.Global is null)
             throw RestoreError(call, "cannot restore global state since the snapshot was created without global state");
         var savedFeatures = Features(snapshot, savedState).Select(feature => feature.Key);
-        string[] features = named switch { "" when withGlobal => [.. savedFeatures], "" or "none" => [], _ => named.Split(',') };
+        string[] features = featureNames switch
+        {
+            "" when withGlobal => [.. savedFeatures],
+            "" or "none" => [],
+            _ => featureNames.Split(',')
+        };
         if (features.Except(savedFeatures).Any())
-            throw RestoreError(call, $"requested feature states [[{named}]] are not present in snapshot");
+            throw RestoreError(call, $"requested feature states [[{featureNames}]] are not present in snapshot");
         var security = features.Contains(SecurityFeature) ? savedState.Security : null;
         return (savedState with { Global = withGlobal ? savedState.Global : null, Security = security }, features);
     }

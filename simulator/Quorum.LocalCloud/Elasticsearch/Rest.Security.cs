@@ -175,8 +175,8 @@ public sealed partial class Rest
         var version = call.Version;
         if (role.Cluster.FirstOrDefault(each => !Privileges.IsKnown("cluster:", each, version)) is { } cluster)
             throw RestError.Invalid($"unknown cluster privilege [{cluster}]");
-        var ofIndices = role.Indices.SelectMany(rights => rights.Privileges);
-        if (ofIndices.FirstOrDefault(each => !Privileges.IsKnown("indices:", each, version)) is { } other)
+        var indexPrivileges = role.Indices.SelectMany(rights => rights.Privileges);
+        if (indexPrivileges.FirstOrDefault(each => !Privileges.IsKnown("indices:", each, version)) is { } other)
             throw RestError.Invalid($"unknown index privilege [{other}]");
         return role;
     }
@@ -231,7 +231,7 @@ public sealed partial class Rest
                 RequireSecurityIndex(state);
                 if (id == SecurityDocuments.UserId(SecurityDocuments.Elastic)) securities.ClearCaches();
                 existed = state.Security.ContainsKey(id);
-                return model.PutSecurity(call.Node, id, document(state) is { } value ? SecurityDocuments.Text(value) : null);
+                return model.PutSecurity(call.Node, id, document(state) is { } value ? SecurityDocuments.Serialize(value) : null);
             },
             _ => toResponse(existed));
     }

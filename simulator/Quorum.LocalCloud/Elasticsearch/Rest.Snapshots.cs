@@ -100,26 +100,26 @@ public sealed partial class Rest
 
         // The token for the next page is the sort key of this page's last snapshot, so paging works even if that snapshot is deleted.
         var isDescending = call.Query("order") == "desc";
-        var withSortKeys = FindSnapshots(call, state).Select(each => (each.Repository, each.Snapshot, Place: SortKeyOf(each)));
-        var found = withSortKeys.OrderBy(each => each.Place, StringComparer.Ordinal).ToList();
+        var withSortKeys = FindSnapshots(call, state).Select(each => (each.Repository, each.Snapshot, SortKey: SortKeyOf(each)));
+        var found = withSortKeys.OrderBy(each => each.SortKey, StringComparer.Ordinal).ToList();
         if (call.Query("from_sort_value") is { } from)
         {
             if (call.Query("after") is not null) throw RestError.Invalid("can't use after and from_sort_value simultaneously");
             if (isDescending) throw RestError.NotModelled(call, "from_sort_value with order=desc");
-            found.RemoveAll(each => string.CompareOrdinal(each.Place, from.PadLeft(SortKeyDigits, '0')) < 0);
+            found.RemoveAll(each => string.CompareOrdinal(each.SortKey, from.PadLeft(SortKeyDigits, '0')) < 0);
         }
 
         MostSnapshotsRead = Math.Max(MostSnapshotsRead, found.Count);
         if (isDescending) found.Reverse();
 
         var rest = call.Query("after") is { } after
-            ? found.FindAll(each => string.CompareOrdinal(each.Place, after) * (isDescending ? -1 : 1) > 0)
+            ? found.FindAll(each => string.CompareOrdinal(each.SortKey, after) * (isDescending ? -1 : 1) > 0)
             : found;
         var page = rest.Take(int.TryParse(call.Query("size"), out var size) && size > 0 ? size : rest.Count).ToList();
         return new
         {
             snapshots = page.ConvertAll(each => DescribeSnapshot(call, each.Repository, each.Snapshot)),
-            next = page.Count < rest.Count ? page[^1].Place : null,
+            next = page.Count < rest.Count ? page[^1].SortKey : null,
             total = found.Count,
             remaining = rest.Count - page.Count,
         };

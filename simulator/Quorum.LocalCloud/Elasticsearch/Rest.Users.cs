@@ -74,7 +74,7 @@ public sealed partial class Rest
         if ($"{permissions!["query"]}".Length > 0) return true;
         if (permissions["field_security"] is not { } fields) return false;
 
-        return Definitions.Names(fields["grant"]) is not ["*"] || Definitions.Names(fields["except"]) is not [];
+        return Definitions.AsStrings(fields["grant"]) is not ["*"] || Definitions.AsStrings(fields["except"]) is not [];
     }
 
     private static void CheckIndexPattern(RestCall call, string name)

@@ -16,12 +16,12 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     private const int RootDiskPercent = 15, SurplusCpuCredits = 10, CpuPercent = 5;
 
     private const int RealPeriodSeconds = 300, NoSnapshotAge = 99_999;
-    private const string Backup = "quorum-backup";
+    private const string BackupRepository = "quorum-backup";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
     /// <summary>The number of master elections already reported, by cluster UUID.</summary>
-    private readonly Dictionary<string, int> _elections = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _reportedElections = new(StringComparer.Ordinal);
 
     public void Start() => world.Queue.After(Period, () =>
     {
@@ -56,8 +56,8 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         PutSlotMetric("RejectedRequests", 0);
         var script = world.Get<Inventory>().Templates.Find(template => template.Id == instance.TemplateId)?.Versions
             .Find(version => version.Number == instance.TemplateVersion);
-        var isCurrent = script is { ReportsBytes: true };
-        if (isCurrent)
+        var reportsBytes = script is { ReportsBytes: true };
+        if (reportsBytes)
         {
             PutSlotMetric("DiskUsedBytes", node.Volume.UsedBytes);
             PutSlotMetric("OldGenerationPercent", Rest.HeapPercent);
@@ -69,8 +69,8 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         var (state, health) = (node.Cluster!, nodes.Model.Health(node.Cluster!));
         PutClusterMetric("ClusterStatus", health.Status switch { HealthStatus.Green => 0, HealthStatus.Yellow => 1, _ => 2 });
         PutClusterMetric("UnassignedShards", health.Unassigned);
-        PutClusterMetric("MasterChanges", state.Elections - _elections.GetValueOrDefault(state.Uuid));
-        _elections[state.Uuid] = state.Elections;
+        PutClusterMetric("MasterChanges", state.Elections - _reportedElections.GetValueOrDefault(state.Uuid));
+        _reportedElections[state.Uuid] = state.Elections;
         var reportsMinutes = script is { ReportsMinutes: true };
         if (AgeOf("quorum") is { } age)
         {
@@ -78,9 +78,9 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
             if (reportsMinutes) PutClusterMetric("SnapshotAgeMinutes", Math.Floor(age.TotalMinutes));
         }
 
-        if (reportsMinutes && state.Repositories.ContainsKey(Backup))
-            PutClusterMetric("BackupAgeMinutes", Math.Floor(AgeOf(Backup)?.TotalMinutes ?? NoSnapshotAge));
-        if (!isCurrent) return;
+        if (reportsMinutes && state.Repositories.ContainsKey(BackupRepository))
+            PutClusterMetric("BackupAgeMinutes", Math.Floor(AgeOf(BackupRepository)?.TotalMinutes ?? NoSnapshotAge));
+        if (!reportsBytes) return;
         PutClusterMetric("WriteBlocks", state.Indices.Count(index => index.ReadOnlyAllowDelete));
         PutClusterMetric("ShardsPerNode", (health.Active + health.Unassigned) / Math.Max(1, health.DataNodes));
 

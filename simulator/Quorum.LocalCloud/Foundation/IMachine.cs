@@ -22,5 +22,5 @@ internal interface IMachine
     /// <summary>Creates the HTTP handler that a task in the embedded AWS uses to connect to the nodes.</summary>
     /// <param name="caPem">The CA certificates to trust, in PEM format.</param>
     /// <param name="resolve">Resolves a host name to an address.</param>
-    HttpMessageHandler Client(string caPem, Func<string, string> resolve);
+    HttpMessageHandler CreateHandler(string caPem, Func<string, string> resolve);
 }

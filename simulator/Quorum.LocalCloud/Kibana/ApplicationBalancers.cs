@@ -184,7 +184,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     {
         if (world.Do(() => Find(target.Group)) is not { } group) return Unused;
 
-        var handler = world.Options.Machine?.Client(caPem: "", resolve: host => host) ?? new SocketsHttpHandler
+        var handler = world.Options.Machine?.CreateHandler(caPem: "", resolve: host => host) ?? new SocketsHttpHandler
         {
             UseProxy = false,
             AllowAutoRedirect = false,

@@ -32,7 +32,7 @@ internal sealed class KibanaNodes : IDisposable
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         var caPem = launch.Secrets.GetValueOrDefault("QUORUM_TLS_CA", "");
         trust.CustomTrustStore.ImportFromPem(caPem);
-        var handler = world.Options.Machine?.Client(caPem, Resolve) ?? new SocketsHttpHandler
+        var handler = world.Options.Machine?.CreateHandler(caPem, Resolve) ?? new SocketsHttpHandler
         {
             UseProxy = false,
             SslOptions = { CertificateChainPolicy = trust },

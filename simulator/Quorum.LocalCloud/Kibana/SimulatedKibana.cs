@@ -25,7 +25,7 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     private const int StartRetries = 10, UnhealthyThreshold = 30;
 
     private static readonly TimeSpan StartupPollInterval = TimeSpan.FromMilliseconds(100), PollInterval = TimeSpan.FromSeconds(1);
-    private static readonly string[] Keys = ["QUORUM_SESSION_KEY", "QUORUM_REPORTING_KEY", "QUORUM_SAVED_OBJECTS_KEY"];
+    private static readonly string[] EncryptionKeyNames = ["QUORUM_SESSION_KEY", "QUORUM_REPORTING_KEY", "QUORUM_SAVED_OBJECTS_KEY"];
 
     private readonly Dictionary<string, (CancellationTokenSource Stop, Task Work)> _tasks = [];
     private bool _isClosing;
@@ -70,7 +70,7 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     {
         world.Do(() => events.Running(launch.TaskArn));
         var customKeyNames = launch.Secrets.Keys.Where(name => name.EndsWith(".encryptionKey", StringComparison.Ordinal));
-        string[] keys = [.. Keys, .. customKeyNames];
+        string[] keys = [.. EncryptionKeyNames, .. customKeyNames];
         if (Array.Find(keys, key => launch.Secrets.GetValueOrDefault(key, "").Length < MinKeyLength) is { } shortKeyName)
         {
             Log(launch, $"FATAL {shortKeyName} must have at least {MinKeyLength} characters");

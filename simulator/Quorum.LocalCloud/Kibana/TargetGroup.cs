@@ -30,7 +30,7 @@ internal sealed record TargetGroup(GraphResource Resource, Graph Account)
     public static string NameIn(string? arn) => arn?.Split('/') is [.., var name, _] ? name : "";
 
     public static TargetGroup? Find(Graph account, string name) =>
-        account.OfType(ResourceTypes.Targets).FirstOrDefault(each => each.AwsName == name) is { } found ? new(found, account) : null;
+        account.OfType(ResourceTypes.TargetGroup).FirstOrDefault(each => each.AwsName == name) is { } found ? new(found, account) : null;
 
     public bool Accepts(int status) => HealthyStatusCodes.Split(',')
         .Select(range => range.Split('-').Select(code => int.Parse(code, CultureInfo.InvariantCulture)))

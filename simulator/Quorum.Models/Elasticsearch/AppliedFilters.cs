@@ -29,14 +29,16 @@ public sealed class AppliedFilters
     {
         if (ReferenceEquals(clusterFilters, _lastClusterFilters)) return _filters;
 
-        var now = clusterFilters.UnionBy(_nodeConfigFilters, setting => setting.Key).ToDictionary();
-        var edited = now.Keys.Union(_lastMerged.Keys).Where(name => now.GetValueOrDefault(name) != _lastMerged.GetValueOrDefault(name));
+        var merged = clusterFilters.UnionBy(_nodeConfigFilters, setting => setting.Key).ToDictionary();
+        var edited = merged.Keys
+            .Union(_lastMerged.Keys)
+            .Where(name => merged.GetValueOrDefault(name) != _lastMerged.GetValueOrDefault(name));
         var rebuiltKinds = edited.Select(KindOf).ToHashSet();
         var kept = InEffect.Where(setting => !rebuiltKinds.Contains(KindOf(setting.Key)));
-        var changed = now.Where(setting => !Items(setting.Value).SequenceEqual(Items(_lastMerged.GetValueOrDefault(setting.Key, ""))));
+        var changed = merged.Where(setting => !Items(setting.Value).SequenceEqual(Items(_lastMerged.GetValueOrDefault(setting.Key, ""))));
 
         InEffect = kept.Concat(changed).ToDictionary();
-        (_lastClusterFilters, _lastMerged) = (clusterFilters, now);
+        (_lastClusterFilters, _lastMerged) = (clusterFilters, merged);
         return _filters = new(Prefix, InEffect);
     }
 

@@ -10,7 +10,7 @@ internal sealed class Transfer(ShardCopy copy, double rate, Action finish)
     public Action Finish { get; set; } = finish;
 
     /// <summary>The time when the transfer rate last changed, and the fraction that had been transferred by then.</summary>
-    public (TimeSpan At, double Share)? LastRateChange { get; set; }
+    public (TimeSpan At, double Fraction)? LastRateChange { get; set; }
 }
 
 // Elasticsearch limits the recovery rate per node, not per recovery. All recoveries on a node share that limit.

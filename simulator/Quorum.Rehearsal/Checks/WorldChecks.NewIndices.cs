@@ -38,10 +38,10 @@ internal sealed partial class WorldChecks
         if (_stoppedByUs[stop.Slot] is null) return false;
 
         // ILM may add a replica during the stop. Once that replica has started, the shard must stay available.
-        var isAccepted = stop.WithoutReplicas.Contains(group) && group.InSync.Count == 1;
+        var isAccepted = stop.ExemptShards.Contains(group) && group.InSync.Count == 1;
         return isAccepted || WasCreatedAfterPoll(group, lastNodeId);
     }
 
-    /// <param name="WithoutReplicas">The shards that a person has allowed to be unavailable.</param>
-    private sealed record CheckedStop(int Slot, TimeSpan CheckedAt, HashSet<ShardGroup> WithoutReplicas);
+    /// <param name="ExemptShards">The shards that a person has allowed to be unavailable.</param>
+    private sealed record CheckedStop(int Slot, TimeSpan CheckedAt, HashSet<ShardGroup> ExemptShards);
 }

@@ -43,7 +43,7 @@ internal sealed partial class Operator
     /// <summary>
     /// Returns whether the failed slot has shard data but no data role. An operator would learn this from the slot's log.
     /// </summary>
-    private bool HasStrayShards(RollResult haltedRoll)
+    private bool HasShardsWithoutDataRole(RollResult haltedRoll)
     {
         var slot = haltedRoll.Goal.Slots[haltedRoll.Decision.Slots.First];
         var volume = _world.Nodes.Volumes[_world.SlotOf(slot.Name)];
@@ -80,7 +80,8 @@ internal sealed partial class Operator
         else if (result.Why.Any(refusal => refusal.Name == _world.Scenario.Reshaping!.Refusal)) End = RehearsalEnd.Refused;
         else if (why?.Name == "drain-stalled" && why.Text.Contains("filter", StringComparison.Ordinal)) ExcludeIndexFromSlots(null);
         else if (why?.Name == "allocation-filter") ExcludeIndexFromSlots(null);
-        else if (why?.Name == "roles-cannot-go-back" && HasStrayShards(result.Rolls[^1])) DeclareShape(followsAdvice: !_isFollowingAdvice);
+        else if (why?.Name == "roles-cannot-go-back" && HasShardsWithoutDataRole(result.Rolls[^1]))
+            DeclareShape(followsAdvice: !_isFollowingAdvice);
         else if (_world.DeadSlot is { } deadSlot && (_isFollowingAdvice || _watched.Checks.MustRestoreSlot(deadSlot)))
             _watched.Trouble.BringBack(deadSlot);
         Again("");

@@ -50,13 +50,13 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     /// <summary>Returns true if the cluster state has not changed since the last read.</summary>
     public bool IsUnchanged(ClusterState state) => _version == VersionOf(state);
 
-    /// <param name="listed">The node list. It may come from a different node than the other responses.</param>
-    public ClusterSnapshot Read(ClusterState state, IReadOnlyList<ElasticsearchNode> listed, DateTimeOffset at)
+    /// <param name="listedNodes">The node list. It may come from a different node than the other responses.</param>
+    public ClusterSnapshot Read(ClusterState state, IReadOnlyList<ElasticsearchNode> listedNodes, DateTimeOffset at)
     {
         var count = slots.Length;
         var views = new NodeView?[count];
         var joined = SlotSet.Empty;
-        foreach (var node in listed)
+        foreach (var node in listedNodes)
         {
             var slot = SlotOf(node.Name);
             _slotOfId[node.Id] = slot;

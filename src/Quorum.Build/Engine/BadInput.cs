@@ -33,7 +33,7 @@ internal static class BadInput
         if (error is InputException refusal) error = input.Located(refusal);
         var targetNames = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
         ReportToGitHub(error, $"Refused, nothing was changed: {targetNames} for the profile {input.Profile}{CommitSuffix(input.Root)}");
-        return new(DataOutput.Errors.Wrap($"{error}"), "", error);
+        return new(DataOutput.Stderr.Wrap($"{error}"), "", error);
     }
 
     /// <summary>
@@ -42,20 +42,20 @@ internal static class BadInput
     public static void Warn(QuorumSettings settings, BuildInput input, IEnumerable<Command> commands)
     {
         var warnings = GivenSettings.Warnings(settings).Concat(GivenSettings.SlotProblems(settings, commands));
-        foreach (var warning in warnings) DataOutput.Errors.Say($"Warning: {warning}");
+        foreach (var warning in warnings) DataOutput.Stderr.Say($"Warning: {warning}");
 
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Error, Redaction.Shared);
         foreach (var unused in GivenSettings.IneffectiveSettings(settings, input))
         {
             var file = unused.Place is { IsFile: true } ? unused.Place : null;
-            if (!github.IsActive) DataOutput.Errors.Say($"Warning: {unused}");
+            if (!github.IsActive) DataOutput.Stderr.Say($"Warning: {unused}");
             else github.Annotate(AnnotationLevel.Warning, $"{unused}", "No effect", file?.Name, file?.Line);
         }
     }
 
     /// <summary>Validates <c>--skip</c> and the parameters of the targets that are about to run.</summary>
     /// <exception cref="InputException">One of these parameters is invalid. The exception lists all other input errors too.</exception>
-    public static void CheckAgainst(
+    public static void ValidateForPlan(
         IReadOnlyCollection<ExecutableTarget> plan, IEnumerable<Command> commands, BuildInput input)
     {
         // --skip may name only a dependency of the targets that the user invoked, as in "Deploy --skip ProvisionInfra". Refuse any other

@@ -23,7 +23,7 @@ internal sealed class BuildSession
 
     private readonly CancellationTokenSource _interrupted = new();
     private readonly PosixSignalRegistration[] _signals;
-    private readonly List<string> _last = [];
+    private readonly List<string> _finalLines = [];
     private readonly IAnsiConsole _console =
         Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
     private readonly ConsoleDisplay _display;
@@ -36,7 +36,7 @@ internal sealed class BuildSession
     {
         Commands = new(input);
         _hasViewCommand = plan.Any(command => command.IsView);
-        _display = new(_console, DataOutput.Screen) { ShowsAllProgress = showsAllProgress };
+        _display = new(_console, DataOutput.Stdout) { ShowsAllProgress = showsAllProgress };
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
             DryRun = input.IsOn(nameof(IClusterParameters.DryRun)),
@@ -81,7 +81,7 @@ internal sealed class BuildSession
         LiveProgress.RunAsync(_console, SystemClock.Instance, work, _display.ShowsAllProgress);
 
     /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
-    public void PrintLast(string line) => _last.Add(line);
+    public void PrintLast(string line) => _finalLines.Add(line);
 
     /// <summary>
     /// Returns whether to write a report for a stage. Returns false if the stage only started the embedded AWS for a read-only command.
@@ -103,7 +103,7 @@ internal sealed class BuildSession
         if (skipped.Count > 0) _console.Say($"Skipped: {string.Join(", ", skipped)}");
         notRun = [.. notRun.Except(outcomes.Select(outcome => outcome.Stage))];
         if (notRun.Count > 0) _console.Say($"Not run: {string.Join(", ", notRun)}");
-        foreach (var line in _last) _console.Say(line);
+        foreach (var line in _finalLines) _console.Say(line);
         foreach (var signal in _signals) signal.Dispose();
     }
 
@@ -119,18 +119,18 @@ internal sealed class BuildSession
         if (!command.RunsUntilInterrupted)
         {
             ExitCode = code;
-            DataOutput.Errors.Say("Interrupted: stopping after the current step. Press Ctrl+C again to exit immediately.");
+            DataOutput.Stderr.Say("Interrupted: stopping after the current step. Press Ctrl+C again to exit immediately.");
         }
 
         var changesStack = command.Effect == Effect.ChangesStack || _runner.Context.IsUpdatingTheStack;
         var runsPulumi = Settings.Cloud == CloudKind.Aws && changesStack;
         _ = _interrupted.CancelAsync();
         if (runsPulumi)
-            DataOutput.Errors.Say("Before it stops, Pulumi finishes the resource changes that are in progress. That can take minutes.");
+            DataOutput.Stderr.Say("Before it stops, Pulumi finishes the resource changes that are in progress. That can take minutes.");
 
         var limit = runsPulumi ? PulumiInterruptLimit : InterruptLimit;
         Thread.Sleep(limit);
-        DataOutput.Errors.Say(
+        DataOutput.Stderr.Say(
             $"The command did not stop within {limit.TotalSeconds:0} s of the interrupt, and was killed. "
             + "Run the same command to continue.");
         Environment.Exit(code);

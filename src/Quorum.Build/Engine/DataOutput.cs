@@ -13,11 +13,11 @@ internal static class DataOutput
     public static TextWriter Writer => _reserved ?? Console.Out;
 
     /// <summary>The standard output as a console that can render tables and colours.</summary>
-    public static IAnsiConsole Screen =>
+    public static IAnsiConsole Stdout =>
         Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
 
     /// <summary>The standard error as a console, for warnings and refusals.</summary>
-    public static IAnsiConsole Errors =>
+    public static IAnsiConsole Stderr =>
         Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, Environment.GetEnvironmentVariable);
 
     /// <summary>Makes the writer the standard output, with secrets masked.</summary>

@@ -18,7 +18,7 @@ internal sealed class PlanAsTextAttribute : BuildExtensionAttributeBase, IOnBuil
         foreach (var (index, target) in executionPlan.Index())
         {
             var name = $"{index + 1,3}. {target.Name.PadRight(width)}  ";
-            Console.WriteLine(DataOutput.Screen.Wrap(name + target.Description, indent: name.Length));
+            Console.WriteLine(DataOutput.Stdout.Wrap(name + target.Description, indent: name.Length));
         }
 
         Environment.Exit(0);

@@ -58,7 +58,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
             // A custom target may have the same name as one of Quorum's targets. Do not apply Quorum's parameter checks to it.
             var customTargets = BuildMembers.CustomMembersOf(build.GetType()).Targets;
-            BadInput.CheckAgainst(executionPlan, commands.Where(command => !customTargets.Contains(command.Name)), input);
+            BadInput.ValidateForPlan(executionPlan, commands.Where(command => !customTargets.Contains(command.Name)), input);
 
             var settings = GivenSettings.Read(input);
             BadInput.Warn(settings, input, commands);

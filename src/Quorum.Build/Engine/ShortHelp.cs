@@ -83,8 +83,8 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         {
             var name = target.IsDefault ? $"{target.Name} (default)" : target.Name;
             var dependencies = string.Join(", ", target.ExecutionDependencies.Select(dependency => dependency.Name));
-            DataOutput.Screen.Say(dependencies.Length > 0 ? $"  {name,-20} -> {dependencies}" : $"  {name}");
-            if (target.Description is { } description) DataOutput.Screen.Say($"    {description}");
+            DataOutput.Stdout.Say(dependencies.Length > 0 ? $"  {name,-20} -> {dependencies}" : $"  {name}");
+            if (target.Description is { } description) DataOutput.Stdout.Say($"    {description}");
         }
 
         var defaults = string.Join(", ", targets.Where(target => target.IsDefault).Select(target => target.Name));
@@ -114,7 +114,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         foreach (var (name, text) in all)
         {
             var column = $"  {name.PadRight(nameWidth)}  ";
-            DataOutput.Screen.Print(WordWrap.Apply(column + text, DataOutput.Screen.Profile.Width, indent: column.Length));
+            DataOutput.Stdout.Print(WordWrap.Apply(column + text, DataOutput.Stdout.Profile.Width, indent: column.Length));
         }
     }
 }

@@ -30,6 +30,6 @@ public interface IDocs : IStage
 
     internal static void Print(string root, string? page)
     {
-        DataOutput.Writer.Write(Manual.Of(root, typeof(IDocs).Assembly).Show(page, DataOutput.Screen.Profile.Width));
+        DataOutput.Writer.Write(Manual.Of(root, typeof(IDocs).Assembly).Show(page, DataOutput.Stdout.Profile.Width));
     }
 }

@@ -48,19 +48,19 @@ public sealed class Bastion : Part
         var type = Config.BastionInstanceType;
         var hasOwnAmi = Config.BastionAmiId.Length > 0;
         var ami = hasOwnAmi ? Config.BastionAmiId : context.AmiOf(type);
-        var machine = Machine(GroupName(Config), type, ami, context.Access.BastionProfile!, hops: 1, context.Encryption.KeyArn);
+        var templateArgs = Machine(GroupName(Config), type, ami, context.Access.BastionProfile!, hops: 1, context.Encryption.KeyArn);
         var script = $"#!/bin/bash\n{BootCommands}{SetupScript}".ReplaceLineEndings("\n");
-        machine.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(script));
-        machine.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
-        machine.Tags = Tags(TemplateName);
-        if (Config.Tags.Count > 0) TagAtLaunch(machine, "bastion", InstanceTags);
+        templateArgs.UserData = Convert.ToBase64String(Encoding.UTF8.GetBytes(script));
+        templateArgs.VpcSecurityGroupIds = context.Firewall.Bastion!.Id;
+        templateArgs.Tags = Tags(TemplateName);
+        if (Config.Tags.Count > 0) TagAtLaunch(templateArgs, "bastion", InstanceTags);
 
         // Ignore AMI changes unless the AMI is pinned. Otherwise every new AMI that AWS recommends would appear as a change.
         var options = Child;
         var ignoresAmiChanges = !hasOwnAmi && !Config.PinsAmiOf(type) && !Config.Moving.Contains(TemplateName);
         if (ignoresAmiChanges) options.IgnoreChanges.Add("imageId");
 
-        return new(TemplateName, machine, options);
+        return new(TemplateName, templateArgs, options);
     }
 
     private void AddGroup(SlotContext context, LaunchTemplate template)

@@ -37,7 +37,7 @@ public sealed class Cluster : ComponentResource
         {
             BootDependencies = [Network, Firewall, access, discovery.SoaRecord, .. endpoints],
         };
-        var allSlots = config.Kept.AddTo(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
+        var allSlots = config.Kept.MergeWith(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
         var slots = allSlots.FindAll(slot => slot.Spec.State != SlotState.Removed);
         slots.ForEach(observability.Watch);
         if (config.Bastion) _ = new Bastion(config, context, this);
@@ -125,8 +125,8 @@ public sealed class Cluster : ComponentResource
     /// </summary>
     private static async Task<Dictionary<bool, string>> FindAmisAsync(InfraConfig config)
     {
-        var kept = config.Kept;
-        var types = kept.AddTo(config.Slots).Where(kept.HasScalingGroup).Select(slot => slot.InstanceType);
+        var keptSlots = config.Kept;
+        var types = keptSlots.MergeWith(config.Slots).Where(keptSlots.HasScalingGroup).Select(slot => slot.InstanceType);
         if (config.Bastion) types = types.Append(config.BastionInstanceType);
 
         var amis = new Dictionary<bool, string>();

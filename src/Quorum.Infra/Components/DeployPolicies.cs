@@ -30,11 +30,11 @@ internal static class DeployPolicies
         var definitions = SlotSpec.AwsNamePatterns(config.ClusterName)
             .Select(family => config.Arn("ecs", $"task-definition/{family}:*"))
             .ToArray();
-        var pull = config.Arn("ecs", $"task-definition/{config.ClusterName}-{SlotSpec.ImagePull}:*");
+        var pullTaskArn = config.Arn("ecs", $"task-definition/{config.ClusterName}-{SlotSpec.ImagePull}:*");
 
         return Document(
         [
-            .. Read(config),
+            .. ReadPermissions(config),
             Allow("WritesReachThePrivateClusterByRunCommand", "ssm:SendCommand",
                 [$"arn:aws:ssm:{config.Region}::document/AWS-RunShellScript"]),
             Allow("PushesChecksAndProtectsImages", EcrPushActions, [RepositoryArn(config)]),
@@ -44,10 +44,10 @@ internal static class DeployPolicies
                     + "UpdateService",
                 [.. EcsArns(config, "container-instance", "service", "task"), .. definitions]),
             Allow("DeadInstancesLeaveTheCluster", "ecs:DeregisterContainerInstance", [ClusterArn(config)]),
-            Allow("InstancesPullTheImageBeforeARoll", "ecs:StartTask", [pull],
+            Allow("InstancesPullTheImageBeforeARoll", "ecs:StartTask", [pullTaskArn],
                 ("ArnEquals", "ecs:cluster", [ClusterArn(config)])),
             // Allow only EC2 tasks, because a Fargate task could be launched in any subnet of the account.
-            Allow("TasksRunOnTheClustersInstances", "ecs:RegisterTaskDefinition", [.. definitions, pull],
+            Allow("TasksRunOnTheClustersInstances", "ecs:RegisterTaskDefinition", [.. definitions, pullTaskArn],
                 ("ForAllValues:StringEquals", "ecs:compute-compatibility", ["EC2"]),
                 ("Null", "ecs:compute-compatibility", ["false"])),
             Allow("TasksRunWithTheseTwoRoles", "iam:PassRole", [executionRole, taskRole],
@@ -59,7 +59,7 @@ internal static class DeployPolicies
                 [config.Arn("ssm", $"parameter{config.ParameterPath}"), ParameterArn(config, "*")]),
             Allow("VerifyUsesTheRolesOwnRights", "sts:AssumeRole", [executionRole]),
             .. When(config.Tags.Count > 0, Allow("TheTeamsTags", "ecs:TagResource ssm:AddTagsToResource",
-                [pull, config.Arn("ssm", $"parameter{config.CaPath}/*")])),
+                [pullTaskArn, config.Arn("ssm", $"parameter{config.CaPath}/*")])),
             .. HttpsCertificate(config),
             .. AlarmTopic.DeployPermissions(config),
         ]);
@@ -110,7 +110,7 @@ internal static class DeployPolicies
 
     public static string Nightly(InfraConfig config, StatePermissions state, MadeArns createdArns) => Document(
     [
-        .. Read(config),
+        .. ReadPermissions(config),
         .. state.Read,
         ReadConsoleOutput(config),
         Allow("WhetherAVolumeIsImpaired", "ec2:DescribeVolumeStatus", ["*"]),
@@ -161,7 +161,7 @@ internal static class DeployPolicies
     /// Returns the permissions to describe resources and to query the private cluster. Queries use an SSM document that can log in to
     /// Elasticsearch only as the smoke test's user.
     /// </summary>
-    private static Statement[] Read(InfraConfig config) =>
+    private static Statement[] ReadPermissions(InfraConfig config) =>
     [
         Allow("DescribeHasNoResourceLevel",
             """

@@ -89,7 +89,7 @@ public sealed class Discovery : Part
     /// </summary>
     private void AddMasterLists()
     {
-        var seedHosts = Config.Kept.AddTo(Config.Slots)
+        var seedHosts = Config.Kept.MergeWith(Config.Slots)
             .Where(slot => slot.Seed)
             .Select(slot => $"{slot.Name}.{Config.DnsZone}");
         AddList(SeedHosts, "Master-eligible slots, for discovery.seed_hosts", seedHosts);

@@ -59,20 +59,20 @@ public sealed class Network : Part
         var plan = new AddressPlan(Config.VpcCidr);
         var privateTables = new List<RouteTable>();
         var kept = Config.Kept;
-        var previous = kept.FormerZone;
+        var formerZone = kept.FormerZone;
         NatGateway? nat = null;
-        foreach (var (index, letter) in Config.ZoneLetters.Append(previous?.Letter).OfType<string>().Index())
+        foreach (var (index, letter) in Config.ZoneLetters.Append(formerZone?.Letter).OfType<string>().Index())
         {
             var zone = Config.Region + letter;
-            var place = kept.Places?[letter] ?? index;
-            var publicSubnet = AddSubnet($"public-{letter}", zone, plan.Public(place), publicTable);
-            var hasOwnNat = letter == previous?.Letter ? previous.HasNat : Config.NatGateways == "zone";
+            var rangeIndex = kept.Places?[letter] ?? index;
+            var publicSubnet = AddSubnet($"public-{letter}", zone, plan.Public(rangeIndex), publicTable);
+            var hasOwnNat = letter == formerZone?.Letter ? formerZone.HasNat : Config.NatGateways == "zone";
             if (nat is null || hasOwnNat) nat = AddNat(letter, publicSubnet, gateway);
 
             var privateTable = AddPrivateRoutes(letter, nat);
             privateTables.Add(privateTable);
 
-            var privateSubnet = AddSubnet($"private-{letter}", zone, plan.Private(place), privateTable);
+            var privateSubnet = AddSubnet($"private-{letter}", zone, plan.Private(rangeIndex), privateTable);
             privateSubnets.Add(new(privateSubnet.Id));
         }
 

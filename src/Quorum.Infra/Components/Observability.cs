@@ -25,7 +25,7 @@ public sealed class Observability : Part
     private const int SlotDownMinutes = 5, CreditPeriods = 3;
     private const int HighCpuPeriods = 3, HighCpuPercent = 80, HighMasterCpuPercent = 50;
     private const int KibanaDownPeriods = 2;
-    private const string Test = "test", SnapshotAgeMinutes = "SnapshotAgeMinutes";
+    private const string TestAlarmKind = "test", SnapshotAgeMinutes = "SnapshotAgeMinutes";
 
     /// <summary>
     /// The alarm threshold for surplus CPU credits per vCPU, equal to half an hour at full load. The threshold is not zero, because a new
@@ -90,7 +90,7 @@ public sealed class Observability : Part
     /// </summary>
     public static string AlarmNames(InfraConfig config) => $"{config.ClusterName}/*";
 
-    internal static string TestAlarmName(InfraConfig config) => $"{config.ClusterName}/{Test}";
+    internal static string TestAlarmName(InfraConfig config) => $"{config.ClusterName}/{TestAlarmKind}";
 
     public void Watch(Slot slot)
     {
@@ -143,7 +143,7 @@ public sealed class Observability : Part
     }
 
     // The test alarm watches a metric that is never published. After a test, CloudWatch finds no breach and resets the alarm.
-    private void AddTestAlarm() => Alarm(Test, slot: null, periods: 1, new()
+    private void AddTestAlarm() => Alarm(TestAlarmKind, slot: null, periods: 1, new()
     {
         Namespace = $"{MetricNamespace}/Test",
         MetricName = "NeverReported",
@@ -258,7 +258,7 @@ public sealed class Observability : Part
             args.AlarmActions = [.. topics];
 
             // The test alarm sends no OK notification, so that each action in its history corresponds to one test.
-            if (kind != Test) args.OkActions = [.. topics];
+            if (kind != TestAlarmKind) args.OkActions = [.. topics];
         }
 
         args.Tags = Tags(name);

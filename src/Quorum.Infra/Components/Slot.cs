@@ -52,19 +52,19 @@ public sealed class Slot : Part
     private LaunchTemplate AddTemplate(SlotContext context)
     {
         var ami = context.AmiOf(Spec.InstanceType);
-        var machine = Machine(GroupName, Spec.InstanceType, ami, context.Access.InstanceProfile, hops: 2, context.Encryption.KeyArn);
-        machine.UserData = context.Discovery.Zone.ZoneId.Apply(zone => UserData.Base64(Config, Spec, zone));
-        machine.VpcSecurityGroupIds = context.Firewall.Slots.Id;
+        var templateArgs = Machine(GroupName, Spec.InstanceType, ami, context.Access.InstanceProfile, hops: 2, context.Encryption.KeyArn);
+        templateArgs.UserData = context.Discovery.Zone.ZoneId.Apply(zone => UserData.Base64(Config, Spec, zone));
+        templateArgs.VpcSecurityGroupIds = context.Firewall.Slots.Id;
 
         // Set unlimited credits explicitly, because an account can change the default. A new instance has no CPU credits, and would
         // otherwise be throttled while it recovers shards.
         if (InstanceTypes.Find(Spec.InstanceType) is { Burstable: true })
-            machine.CreditSpecification = new LaunchTemplateCreditSpecificationArgs { CpuCredits = "unlimited" };
+            templateArgs.CreditSpecification = new LaunchTemplateCreditSpecificationArgs { CpuCredits = "unlimited" };
 
-        machine.Monitoring = new LaunchTemplateMonitoringArgs { Enabled = true };
-        TagAtLaunch(machine, Spec.Name, SlotTags(Spec.Name));
-        machine.UpdateDefaultVersion = true;
-        machine.Tags = SlotTags($"{Spec.Name}-template");
+        templateArgs.Monitoring = new LaunchTemplateMonitoringArgs { Enabled = true };
+        TagAtLaunch(templateArgs, Spec.Name, SlotTags(Spec.Name));
+        templateArgs.UpdateDefaultVersion = true;
+        templateArgs.Tags = SlotTags($"{Spec.Name}-template");
 
         // Keep the launch template's current AMI, unless the user has pinned an AMI or the slot changes its CPU architecture. Otherwise,
         // each new AMI from AWS would change the template and make the running instance outdated.
@@ -72,7 +72,7 @@ public sealed class Slot : Part
         var ignoresAmiChanges = !Config.PinsAmiOf(Spec.InstanceType) && !Spec.ChangesArchitecture;
         if (ignoresAmiChanges) options.IgnoreChanges.Add("imageId");
 
-        return new($"{Spec.Name}-template", machine, options);
+        return new($"{Spec.Name}-template", templateArgs, options);
     }
 
     private void AddGroup(SlotContext context, LaunchTemplate template)

@@ -155,7 +155,9 @@ public sealed partial record InfraConfig
     public int LogRetentionDays { get; init; } = 30;
 
     [Option("the encryption key: `aws` for AWS-managed keys, `own` to have Quorum create a key, or the ARN of your key")]
-    [Matches($@"^own\z|{KeyArn}", "\"aws\" (AWS-managed keys), \"own\" (Quorum creates a key), or the ARN of a KMS key, not an alias")]
+    [Matches(
+        $@"^own\z|{KeyArnPattern}",
+        "\"aws\" (AWS-managed keys), \"own\" (Quorum creates a key), or the ARN of a KMS key, not an alias")]
     public string KmsKey { get; init; } = "aws";
 
     [Option("the SSM parameter with [your own certificate for port 9200](../guides/https-certificate.md)")]
@@ -219,7 +221,7 @@ public sealed partial record InfraConfig
         Example = "arn:aws:kms:eu-west-3:222222222222:key/backups",
         RequiresKey = "backupBucket",
         OmitIfDefault = true)]
-    [Matches(KeyArn, "the ARN of a key, not of an alias")]
+    [Matches(KeyArnPattern, "the ARN of a key, not of an alias")]
     public string BackupKey { get; init; } = "";
 
     [Option(

@@ -3,7 +3,7 @@ namespace Quorum.Infra.Config;
 // Validates the options for certificates, encryption and IAM.
 internal static partial class InfraConfigValidator
 {
-    internal const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
+    internal const string KeyArnPattern = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
     internal const string PolicyArnPattern = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
 
     private const string GitHubNamePattern = @"^[A-Za-z0-9._/-]{1,255}\z";
@@ -29,7 +29,7 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> KmsKey(InfraConfig config)
     {
         var key = config.KmsKey;
-        var isArn = Matches(key, KeyArn);
+        var isArn = Matches(key, KeyArnPattern);
 
         // Check early. AWS would reject a key, topic or policy from another region or account only midway through a deployment.
         yield return new(

@@ -19,7 +19,7 @@ internal static partial class InfraConfigValidator
             $"up to {MaxRestoreSources} snapshot buckets, each written as BUCKET or BUCKET/FOLDER without s3://, "
                 + "e.g. my-backups/prod or quorum-prod-snapshots-123456789012-eu-central-1");
         yield return new(
-            AreValidSources(config.RestoreKeys, KeyArn),
+            AreValidSources(config.RestoreKeys, KeyArnPattern),
             "restoreKeys", string.Join(',', config.RestoreKeys),
             $"up to {MaxRestoreSources} KMS key ARNs of the form arn:aws:kms:REGION:ACCOUNT:key/ID; an alias is not accepted");
     }
@@ -33,7 +33,7 @@ internal static partial class InfraConfigValidator
             "backupBucket", config.BackupBucket,
             "a bucket in another region or account, not the cluster's own snapshot bucket");
         yield return new(
-            !Matches(config.BackupKey, KeyArn) || PartOf(config.BackupKey, ArnRegionIndex) == bucket.Region,
+            !Matches(config.BackupKey, KeyArnPattern) || PartOf(config.BackupKey, ArnRegionIndex) == bucket.Region,
             "backupKey", config.BackupKey,
             $"a key in {bucket.Region}, because the KMS key must be in the same region as the backup bucket");
         yield return new(

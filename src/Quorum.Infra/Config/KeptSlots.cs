@@ -83,7 +83,7 @@ internal sealed record KeptSlots(
     /// Returns the configured slots, plus the removed slots that still have a resource in the stack. If a removed slot has been added to
     /// the configuration again, its configured definition is used.
     /// </summary>
-    public IReadOnlyList<SlotSpec> AddTo(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
+    public IReadOnlyList<SlotSpec> MergeWith(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
         declared.Select(WithKeptSettings).Select(WithPinnedVolume)
             .Concat(Leaving.Select(slot => slot with { State = SlotState.Leaving }))
             .Concat(Volumes.Select(slot => slot with { State = SlotState.Removed }))

@@ -12,7 +12,7 @@ namespace Quorum.Infra.Sessions;
 internal static class TunnelDocument
 {
     /// <summary>The name of the SSM document parameter that specifies the host to connect to.</summary>
-    public const string Host = "host";
+    public const string HostParameter = "host";
 
     public static string Name(string clusterName) => $"{SmokeDocument.Name(clusterName)[..^"smoke".Length]}tunnel";
 

@@ -69,16 +69,16 @@ internal static class BlockingMoves
         if (isBeforeAStop) return FindBlocking(view, throttledOn, receivers: view.Goal.All, otherRecoveries: []);
 
         var initializing = InitializingCopies(view);
-        if (initializing.Exists(copy => set.Contains(copy.Arrival.Slot))) return [];
+        if (initializing.Exists(copy => set.Contains(copy.Incoming.Slot))) return [];
 
-        var replicas = initializing.Where(copy => copy.Sender != copy.Arrival.Slot).Select(copy => copy.Arrival);
+        var replicas = initializing.Where(copy => copy.Sender != copy.Incoming.Slot).Select(copy => copy.Incoming);
         return FindBlocking(view, throttledOn, receivers: set, initializing).Concat(replicas.Where(memory.Outlasting.Contains));
     }
 
     /// <summary>Returns the relocations of the nodes that must send or receive a throttled replica, and are at their limit.</summary>
     /// <param name="otherRecoveries">Further recoveries that count towards the limits.</param>
     private static IEnumerable<IncomingCopy> FindBlocking(
-        RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, IncomingCopy Arrival)> otherRecoveries)
+        RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, IncomingCopy Incoming)> otherRecoveries)
     {
         var throttled = AwaitedShards(view).Where(shard => !throttledOn(shard).IsEmpty).ToList();
         if (throttled is []) return [];
@@ -89,11 +89,11 @@ internal static class BlockingMoves
         var senders =
             SlotSet.Of(throttled.Select(shard => shard.PrimarySlot)) & SaturatedSlots(running.Select(each => each.Sender), outgoingLimit);
         var throttledReceivers = receivers.Where(slot => throttled.Exists(shard => throttledOn(shard).Contains(slot)));
-        var targets = throttledReceivers & SaturatedSlots(running.Select(each => each.Arrival.Slot), incomingLimit);
-        return moves.Where(move => senders.Contains(move.Sender) || targets.Contains(move.Arrival.Slot)).Select(move => move.Arrival);
+        var targets = throttledReceivers & SaturatedSlots(running.Select(each => each.Incoming.Slot), incomingLimit);
+        return moves.Where(move => senders.Contains(move.Sender) || targets.Contains(move.Incoming.Slot)).Select(move => move.Incoming);
     }
 
-    private static List<(int Sender, IncomingCopy Arrival)> InitializingCopies(RollView view) =>
+    private static List<(int Sender, IncomingCopy Incoming)> InitializingCopies(RollView view) =>
     [
         .. from shard in view.Cluster.Shards
            where shard.Placed != shard.Started
@@ -103,7 +103,7 @@ internal static class BlockingMoves
     ];
 
     /// <summary>Returns all relocations with their sending slots. The primary always sends the files, even when a replica moves.</summary>
-    private static IEnumerable<(int Sender, IncomingCopy Arrival)> Relocations(RollView view) =>
+    private static IEnumerable<(int Sender, IncomingCopy Incoming)> Relocations(RollView view) =>
         from shard in view.Cluster.Shards
         where shard.IsMoving
         from copy in shard.Copies

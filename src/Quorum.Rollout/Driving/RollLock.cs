@@ -21,7 +21,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     internal bool IsInDoubt => _lease is { IsRenewalOverdue: true };
 
     /// <inheritdoc cref="LockAnswer.FormerHolderEnded"/>
-    internal DateTimeOffset? FormerHolderEnded { get; private set; }
+    internal DateTimeOffset? FormerHolderEndedAt { get; private set; }
 
     /// <exception cref="RollLockedException">Somebody who is alive holds it.</exception>
     public async ValueTask TakeAsync(string clusterName, CancellationToken cancellation)
@@ -40,7 +40,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
                 var answer = await store.AcquireAsync(owner, now, policy.Lock.Expiry, CancellationToken.None);
                 if (answer.Held)
                 {
-                    FormerHolderEnded = answer.FormerHolderEnded;
+                    FormerHolderEndedAt = answer.FormerHolderEnded;
                     _lastHeartbeat = now;
                     _lease = new(now, policy.Lock, clock);
                     return;

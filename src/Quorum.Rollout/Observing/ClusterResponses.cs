@@ -20,7 +20,7 @@ internal sealed record ClusterResponses(
     /// True when the node that returned the shard table could also reach the master. Since 9.2, a node responds from its own copy of the
     /// cluster state, so an isolated node reports an outdated master and shard table for half a minute.
     /// </summary>
-    public bool IsTableConfirmed { get; init; } = true;
+    public bool IsShardTableConfirmed { get; init; } = true;
 
     /// <summary>
     /// Describes why Elasticsearch's responses are inconsistent, such as different node counts. Null if they are consistent.
@@ -38,7 +38,7 @@ internal sealed record ClusterResponses(
             var counts = NodeCounts.Distinct().ToList();
             if (counts.Count > 1) return $"the cluster's responses disagree on the number of nodes: {string.Join(" and ", counts)}";
 
-            return IsTableConfirmed ? null : "the responding node did not reach the master, so its list of shards may be outdated";
+            return IsShardTableConfirmed ? null : "the responding node did not reach the master, so its list of shards may be outdated";
         }
     }
 }

@@ -15,9 +15,9 @@ internal sealed record NodeResponse(int Node, string? ClusterUuid = null, bool H
 /// <summary>
 /// Finds a node that can report on the entire cluster. A node that is isolated or has not joined reports only its own view.
 /// </summary>
-/// <param name="Nodes">The number of nodes that can be queried.</param>
+/// <param name="NodeCount">The number of nodes that can be queried.</param>
 /// <param name="Responses">The responses of the nodes that were queried.</param>
-internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Responses)
+internal sealed record NodeSurvey(int NodeCount, IReadOnlyList<NodeResponse> Responses)
 {
     /// <summary>
     /// The node to query for the cluster's state, or null if the cluster has no elected master. If the nodes have split into separate
@@ -33,7 +33,7 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Respons
     }
 
     /// <summary>True when a cluster with a majority of the nodes was found, so the other nodes need not be queried.</summary>
-    public bool HasFoundMajority => Member?.KnownNodeCount * 2 > Nodes;
+    public bool HasFoundMajority => Member?.KnownNodeCount * 2 > NodeCount;
 
     /// <summary>
     /// True if the password is wrong: most nodes reject it, and no cluster member accepts it. One response is not enough to decide, because
@@ -41,7 +41,7 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Respons
     /// </summary>
     public bool RefusesLogin =>
         Member is null
-        && Responses.Count(answer => answer.RefusesLogin) * 2 > Nodes
+        && Responses.Count(answer => answer.RefusesLogin) * 2 > NodeCount
         && Responses.All(answer => answer.KnownNodeCount <= 1);
 
     /// <summary>Why the cluster is unreachable, or null if one of its nodes responds and reports an elected master.</summary>
@@ -55,8 +55,8 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Respons
             var failed = Responses.FirstOrDefault(answer => answer.Error is not null);
             var errorSuffix = failed is null ? "" : $" ({failed.Error})";
             return responding == 0
-                ? $"none of {Nodes} nodes responds{errorSuffix}"
-                : $"there is no elected master: {responding} of {Nodes} nodes respond, and none of them reports a master{errorSuffix}";
+                ? $"none of {NodeCount} nodes responds{errorSuffix}"
+                : $"there is no elected master: {responding} of {NodeCount} nodes respond, and none of them reports a master{errorSuffix}";
         }
     }
 }

@@ -10,7 +10,7 @@ internal static class Departures
 {
     public static ReshapeDecision? WaitForStoppingSlots(ReshapeView view)
     {
-        var slots = view.ShuttingDown & (view.Shape.Leaving | view.Marks.All);
+        var slots = view.ShuttingDown & (view.Shape.Leaving | view.Marks.MarkedSlots);
         if (slots.IsEmpty) return null;
 
         var timeout = view.Policy.StopTimeout + view.Policy.StopGrace;
@@ -65,7 +65,7 @@ internal static class Departures
         var blocked = leaving.IsEmpty ? null : WaitIfBlocked(view, leaving);
         if (blocked is not null) return blocked;
 
-        var services = leaving - view.Slots.Missing;
+        var services = leaving - view.RollView.Missing;
         return services.IsEmpty ? new(ReshapeKind.Complete, leaving) : new(ReshapeKind.Remove, services);
     }
 
@@ -109,9 +109,9 @@ internal static class Departures
 
     private static ReshapeDecision Stop(ReshapeView view, SlotSet slots)
     {
-        var recordedAt = view.Slots.Memory.PreparedAt ?? view.Slots.Memory.StartedAt;
+        var recordedAt = view.RollView.Memory.PreparedAt ?? view.RollView.Memory.StartedAt;
         var mayGetConnections = slots.Overlaps(view.Marks.WithShutdownRecord)
-            && view.Slots.Now - recordedAt < view.Policy.BalancerDrain;
+            && view.RollView.Now - recordedAt < view.Policy.BalancerDrain;
         if (mayGetConnections) return Wait(view, ReshapeReason.AwaitingBalancerDrain, TimeSpan.MaxValue, slots);
 
         return WaitIfBlocked(view, slots) ?? new(ReshapeKind.Stop, slots);

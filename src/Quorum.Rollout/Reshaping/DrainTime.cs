@@ -20,8 +20,8 @@ internal static class DrainTime
         var receivers = view.Declared.SlotsWithAnyRole((tiers & SlotRoles.Data) != 0 ? SlotRoles.AnyData : tiers | SlotRoles.Data) - slots;
         var receiveRate = receivers.AsEnumerable().Sum(slot => (double)(nodes[slot]?.CopyRate ?? slowestRate));
 
-        var sendSeconds = slots.AsEnumerable().Max(slot => (double)view.LoadOf(SlotSet.Of(slot)).Bytes / nodes[slot]!.CopyRate!.Value);
-        var seconds = Math.Max(sendSeconds, receiveRate > 0 ? view.LoadOf(slots).Bytes / receiveRate : 0);
+        var sendSeconds = slots.AsEnumerable().Max(slot => (double)view.ShardLoadOf(SlotSet.Of(slot)).Bytes / nodes[slot]!.CopyRate!.Value);
+        var seconds = Math.Max(sendSeconds, receiveRate > 0 ? view.ShardLoadOf(slots).Bytes / receiveRate : 0);
         return seconds < MinSecondsToShow ? null : seconds;
     }
 }

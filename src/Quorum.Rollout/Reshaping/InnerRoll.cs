@@ -18,11 +18,11 @@ internal static class InnerRoll
     {
         if (!view.NeedsReshaping) return view.Shape.Declared;
 
-        var running = view.Slots.ClusterRead
+        var running = view.RollView.ClusterRead
             ? view.Cluster.Joined
-            : view.ToStop.Where(slot => view.Slots.Ecs.Slots[slot].Task is { Health: TaskHealth.Healthy });
+            : view.ToStop.Where(slot => view.RollView.Ecs.Slots[slot].Task is { Health: TaskHealth.Healthy });
         var members = view.Shape.Staying | (view.ToStop & running) | decision.Slots;
-        if (decision.Kind == ReshapeKind.Revive) return GoalWith(view, members - view.Slots.Missing, unchangedSlots: members);
+        if (decision.Kind == ReshapeKind.Revive) return GoalWith(view, members - view.RollView.Missing, unchangedSlots: members);
 
         var waitingForRoles = view.ChangingRoles - decision.Slots - SlotsToChangeAtOnce(view, lastRecord);
         return GoalWith(view, members, unchangedSlots: view.Shape.Leaving | waitingForRoles);
@@ -36,7 +36,7 @@ internal static class InnerRoll
     {
         foreach (var slot in view.ChangingRoles)
         {
-            var name = view.Slots.NameOf(slot);
+            var name = view.RollView.NameOf(slot);
             var rollSlot = goal.IndexOf(name);
             if (!(set & observation.Cluster.Joined).Contains(rollSlot)) continue;
 
@@ -67,7 +67,7 @@ internal static class InnerRoll
     /// </summary>
     private static SlotSet SlotsToChangeAtOnce(ReshapeView view, RollRecord? lastRecord)
     {
-        if (!view.Slots.ClusterRead) return view.Slots.Bootstrapped is null ? view.ChangingRoles : SlotSet.Empty;
+        if (!view.RollView.ClusterRead) return view.RollView.Bootstrapped is null ? view.ChangingRoles : SlotSet.Empty;
 
         var cluster = view.Cluster;
         var hasEnoughVoters = (cluster.Voters & cluster.Joined).Count >= ReshapeRules.MinVoters;
@@ -82,13 +82,13 @@ internal static class InnerRoll
     {
         if (lastRecord is not { ChangesRoles: true }) return SlotSet.Empty;
 
-        var services = view.Slots.Ecs.Slots;
+        var services = view.RollView.Ecs.Slots;
         return lastRecord.OpenSet.Where(slot => lastRecord.PreviousOf(slot)?.TaskDefinition != services[slot].TaskDefinition);
     }
 
     private static bool FailsToStart(ReshapeView view, int slot)
     {
-        var service = view.Slots.Ecs.Slots[slot];
+        var service = view.RollView.Ecs.Slots[slot];
         return service.Rollout == RolloutState.Failed || service.FailedTasks >= view.Policy.MaxFailedTasks;
     }
 
@@ -103,7 +103,7 @@ internal static class InnerRoll
     private static RollSlot WithCurrentRevision(ReshapeView view, int slot)
     {
         var planned = view.Goal.Slots[slot];
-        var version = view.Slots.Ecs.Slots[slot].Version;
+        var version = view.RollView.Ecs.Slots[slot].Version;
         return new(planned.Name, planned.Zone, view.Current[slot], Target: null, Digest: "", version);
     }
 

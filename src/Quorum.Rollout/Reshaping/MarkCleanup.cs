@@ -10,7 +10,7 @@ internal static class MarkCleanup
     {
         // An interrupted run may have left voting exclusions. Clear them first, because the roll at the start of this run waits until no
         // master is excluded. Quorum sets them again later if it needs them.
-        var excludedFromVoting = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
+        var excludedFromVoting = view.HasRolled ? SlotsBeingChanged(view) & view.LosingVote : SlotSet.Empty;
         return ClearAllExcept(view, SlotsToKeepDraining(view), excludedFromVoting);
     }
 
@@ -20,17 +20,18 @@ internal static class MarkCleanup
     /// </summary>
     public static ReshapeDecision? NextStepAfterHalt(ReshapeView view, IEnumerable<Finding> haltReasons)
     {
-        var canFinish = view.Slots.ClusterRead
+        var canFinish = view.RollView.ClusterRead
             && view.Cluster.Health == HealthStatus.Green
             && haltReasons.All(finding => finding.Name is not (ReshapeReason.StalledName or ReshapeReason.DrainingName))
             && Refusals.Of(view).IsEmpty;
         return ClearAllExcept(view, canFinish ? SlotsToKeepDraining(view) : SlotSet.Empty, SlotSet.Empty);
     }
 
-    private static SlotSet InProgress(ReshapeView view) => view.ChangingRoles.IsEmpty ? view.ToStop : view.FirstInOrder(view.ChangingRoles);
+    private static SlotSet SlotsBeingChanged(ReshapeView view) =>
+        view.ChangingRoles.IsEmpty ? view.ToStop : view.FirstInOrder(view.ChangingRoles);
 
     private static SlotSet SlotsToKeepDraining(ReshapeView view) =>
-        InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)) - view.Shrinking;
+        SlotsBeingChanged(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)) - view.Shrinking;
 
     /// <summary>
     /// Returns the next step that deletes Quorum's obsolete allocation filters, shutdown records or voting exclusions. Those of a stopping

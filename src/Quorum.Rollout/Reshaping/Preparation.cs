@@ -7,7 +7,7 @@ internal static class Preparation
 {
     public static ReshapeDecision? WaitIfEcsUnreadable(ReshapeView view)
     {
-        if (view.Slots.Ecs.Unread is not { } readError) return null;
+        if (view.RollView.Ecs.Unread is not { } readError) return null;
 
         return Wait(view, HaltReason.EcsUnreadable(readError), view.Policy.ShortBudget);
     }
@@ -17,9 +17,9 @@ internal static class Preparation
     /// </summary>
     public static ReshapeDecision? WaitForEcsConsistency(ReshapeView view)
     {
-        var memory = view.Slots.Memory;
-        var isJustResumed = memory.Resumed && view.Slots.Now - memory.StartedAt < view.Policy.StaleReadWindow;
-        var mayBeStale = isJustResumed || view.Slots.ReadTooEarly is not null;
+        var memory = view.RollView.Memory;
+        var isJustResumed = memory.Resumed && view.RollView.Now - memory.StartedAt < view.Policy.StaleReadWindow;
+        var mayBeStale = isJustResumed || view.RollView.ReadTooEarly is not null;
         return mayBeStale ? Wait(view, ReshapeReason.AwaitingEcsUpdate, TimeSpan.MaxValue) : null;
     }
 
@@ -29,7 +29,7 @@ internal static class Preparation
     /// </summary>
     public static ReshapeDecision? StartNeededSlots(ReshapeView view)
     {
-        if (!view.NeedsReshaping || view.HasRevived || MayRollWithEcsAlone(view) || !view.Slots.IsEcsBelieved) return null;
+        if (!view.NeedsReshaping || view.HasRevived || MayRollWithEcsAlone(view) || !view.RollView.IsEcsBelieved) return null;
 
         var down = (NeededSlots(view) - view.Cluster.Joined).Where(slot => StaysDown(view, slot));
         return down.IsEmpty ? null : new(ReshapeKind.Revive, down);
@@ -53,11 +53,11 @@ internal static class Preparation
     }
 
     public static ReshapeDecision? RunInitialRoll(ReshapeView view) =>
-        view.HasRolled ? null : new(ReshapeKind.Roll, view.New);
+        view.HasRolled ? null : new(ReshapeKind.Roll, view.NewSlots);
 
     private static SlotSet NeededSlots(ReshapeView view)
     {
-        if (!view.Slots.ClusterRead) return view.Current.SlotsWithAnyRole(SlotRoles.Master);
+        if (!view.RollView.ClusterRead) return view.Current.SlotsWithAnyRole(SlotRoles.Master);
 
         // Stopped slots that await removal may be needed for the unassigned shards. Start them if the cluster is red. Also start them if it
         // is yellow and other slots must change roles, because a role change waits for green.
@@ -67,11 +67,11 @@ internal static class Preparation
     }
 
     private static bool StaysDown(ReshapeView view, int slot) =>
-        view.Slots.Stopped.Contains(slot) || view.Slots.Ecs.Slots[slot].Rollout == RolloutState.Failed;
+        view.RollView.Stopped.Contains(slot) || view.RollView.Ecs.Slots[slot].Rollout == RolloutState.Failed;
 
     /// <summary>
     /// Returns true if the roll may proceed without a response from Elasticsearch: either the cluster never formed, or the user passed
     /// <c>--ecs-alone</c>.
     /// </summary>
-    private static bool MayRollWithEcsAlone(ReshapeView view) => view.Slots.Bootstrapped is null || view.Policy.EcsAlone;
+    private static bool MayRollWithEcsAlone(ReshapeView view) => view.RollView.Bootstrapped is null || view.Policy.EcsAlone;
 }

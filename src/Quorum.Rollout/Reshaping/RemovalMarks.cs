@@ -36,13 +36,13 @@ internal sealed class RemovalMarks
     /// <summary>The slots that Quorum has excluded from voting.</summary>
     public SlotSet ExcludedFromVoting { get; }
 
-    public SlotSet All => ExcludedByFilter | WithShutdownRecord | ExcludedFromVoting;
+    public SlotSet MarkedSlots => ExcludedByFilter | WithShutdownRecord | ExcludedFromVoting;
 
     public SlotSet FilteredByOthers => _filteredNames.IsEmpty ? SlotSet.Empty : _goal.All.Where(IsFilteredByOthers);
 
     public ImmutableArray<string> ExcludedByOthers => ForeignNames(_cluster.VotingExclusions);
 
-    public static string Reason(string slot) => ReasonPrefix + slot;
+    public static string ShutdownReasonFor(string slot) => ReasonPrefix + slot;
 
     public static string[] WithOwnerMarker(string slot) => [slot, slot + OwnerSuffix];
 

@@ -39,7 +39,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         _memory = _memory with
         {
             UnreadSince = cluster.Unread is null ? null : _memory.UnreadSince ?? now,
-            Resumed = _executedKinds.Count == 0 && !new RemovalMarks(cluster, shape.Goal).All.IsEmpty,
+            Resumed = _executedKinds.Count == 0 && !new RemovalMarks(cluster, shape.Goal).MarkedSlots.IsEmpty,
         };
 
         return new ReshapeView(shape, policy, now, ecs, cluster, _bootstrapMarker, _memory)
@@ -53,7 +53,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
     public void RecordDecision(ReshapeView view, ReshapeDecision decision)
     {
-        var now = view.Slots.Now;
+        var now = view.RollView.Now;
         if (decision.Key != _memory.Waiting) _memory = _memory with { Waiting = decision.Key, WaitingSince = now };
 
         // The last write has had its effect. Another one, after a shrink or a change by the team, is no repetition.
@@ -65,9 +65,9 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
             _drain = _drain with { Slots = _drain.Slots | decision.Slots, FewestCopies = int.MaxValue };
 
         var isDraining = decision.Kind == ReshapeKind.Drain || awaitsTheDrain;
-        if (isDraining) _drain ??= new(decision.Slots, now, view.LoadOf(decision.Slots).Bytes, int.MaxValue);
+        if (isDraining) _drain ??= new(decision.Slots, now, view.ShardLoadOf(decision.Slots).Bytes, int.MaxValue);
 
-        if (view.Slots.ClusterRead && _drain is not null) RecordProgress(view, _drain);
+        if (view.RollView.ClusterRead && _drain is not null) RecordProgress(view, _drain);
     }
 
     public async ValueTask TrackProgressAsync(ReshapeView view, Finding waitReason, CancellationToken cancellation) =>
@@ -85,7 +85,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         }
         else
         {
-            _hasPassedPreflight |= view.Slots.ClusterRead;
+            _hasPassedPreflight |= view.RollView.ClusterRead;
         }
 
         _lastAction = (decision.Kind, decision.Slots);
@@ -107,10 +107,10 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     /// <summary>Records progress whenever a shard copy leaves the drained slots, so that a slow drain does not time out.</summary>
     private void RecordProgress(ReshapeView view, RunningDrain drain)
     {
-        var copies = view.LoadOf(drain.Slots).Copies;
+        var copies = view.ShardLoadOf(drain.Slots).Copies;
         if (copies >= drain.FewestCopies) return;
 
-        var now = view.Slots.Now;
+        var now = view.RollView.Now;
         _memory = _memory with { LastActionAt = now, WaitingSince = now };
         if (drain.FewestCopies != int.MaxValue) _memory = _memory with { ProgressAt = now };
 
@@ -121,8 +121,8 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     /// <summary>Throws if the observation is too old. The process may have been paused, and another run may have taken the lock.</summary>
     private void ThrowIfStale(ReshapeView view)
     {
-        var age = world.Clock.Now - view.Slots.Ecs.At;
-        if (age > policy.MaxReadAge || world.Clock.Now - view.Slots.Now > policy.Lock.Expiry / 2)
+        var age = world.Clock.Now - view.RollView.Ecs.At;
+        if (age > policy.MaxReadAge || world.Clock.Now - view.RollView.Now > policy.Lock.Expiry / 2)
         {
             throw new TransientPortException(
                 $"the cluster state was read {age.TotalSeconds:0} s ago and may be outdated: reading it again");
@@ -184,7 +184,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     {
         try
         {
-            await port.PutRemoveRecordAsync(node.Id, RemovalMarks.Reason(node.Name), cancellation);
+            await port.PutRemoveRecordAsync(node.Id, RemovalMarks.ShutdownReasonFor(node.Name), cancellation);
         }
         finally
         {

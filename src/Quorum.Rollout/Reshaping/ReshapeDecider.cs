@@ -49,12 +49,12 @@ internal static class ReshapeDecider
     /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding reason, TimeSpan timeout, SlotSet slots = default)
     {
-        var haltReason = StuckClusterCheck.FindHaltReason(reason, view.Slots);
+        var haltReason = StuckClusterCheck.FindHaltReason(reason, view.RollView);
         if (haltReason is not null) return Wait(view, haltReason, StuckClusterCheck.GracePeriod(view.Policy), slots);
 
         var wait = new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [reason] };
-        var memory = view.Slots.Memory;
-        var now = view.Slots.Now;
+        var memory = view.RollView.Memory;
+        var now = view.RollView.Now;
 
         var allowsNoWait = timeout <= TimeSpan.Zero;
         var hasWaitedTooLong = memory.Waited(wait.Key, reason, now) > timeout;
@@ -72,9 +72,9 @@ internal static class ReshapeDecider
 
         return decision.Kind switch
         {
-            ReshapeKind.Wait => TimeLeft.CheckFor(view.Slots, TimeSpan.Zero, $"to wait any longer ({decision.Explain(view.Shape)})"),
+            ReshapeKind.Wait => TimeLeft.CheckFor(view.RollView, TimeSpan.Zero, $"to wait any longer ({decision.Explain(view.Shape)})"),
             ReshapeKind.LeaveVoting or ReshapeKind.Stop or ReshapeKind.ChangeRoles =>
-                TimeLeft.CheckFor(view.Slots, view.Policy.RestartTime, $"to {decision.Explain(view.Shape)}"),
+                TimeLeft.CheckFor(view.RollView, view.Policy.RestartTime, $"to {decision.Explain(view.Shape)}"),
             _ => null,
         };
     }

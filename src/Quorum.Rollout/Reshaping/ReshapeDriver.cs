@@ -76,7 +76,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private async ValueTask<ReshapeResult?> StepAsync(ReshapeView view, CancellationToken cancellation)
     {
         var decision = ReshapeDecider.Decide(view);
-        _isReshaping |= view.NeedsReshaping || !view.Marks.All.IsEmpty;
+        _isReshaping |= view.NeedsReshaping || !view.Marks.MarkedSlots.IsEmpty;
 
         var holder = await _lock.FindOtherHolderAsync(now: _isReshaping && decision.Kind != ReshapeKind.Wait);
         if (holder is not null) return CreateResult(RollEnd.Superseded, HaltReason.LockLost(holder));
@@ -143,7 +143,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 
         // An ordinary deployment is done after one roll. But if Elasticsearch was unreachable before the roll, Quorum could not check for
         // an earlier run's allocation filters and voting exclusions, and must do so now.
-        var isAllDone = !_isReshaping && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
+        var isAllDone = !_isReshaping && (view.RollView.ClusterRead || view.RollView.Bootstrapped is null);
         if (isAllDone) return CreateResult(roll.End);
 
         // Continue even if a stopped slot could not be started again, because the cluster may not need that slot. Later safety checks halt
@@ -157,7 +157,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         var ports = _isReshaping ? world.For(goal) : _ports;
         return new RollDriver(InnerRoll.HideRemovalMarks(ports, view.Shape), policy, _lock)
         {
-            FirstLook = _isReshaping || goal.Refreshes ? null : view.Slots.Observation,
+            FirstLook = _isReshaping || goal.Refreshes ? null : view.RollView.Observation,
             AgainstStop = (observation, set) => InnerRoll.CheckStop(view, goal, observation, set),
         };
     }
@@ -171,7 +171,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         var (shard, copy) = ReshapeReason.FirstCopyOn(view, halt.Slots);
         try
         {
-            var explanation = await world.Port.ExplainAsync(shard, copy.Primary, view.Slots.NameOf(copy.Slot), cancellation);
+            var explanation = await world.Port.ExplainAsync(shard, copy.Primary, view.RollView.NameOf(copy.Slot), cancellation);
             return [stalled with { Text = $"{stalled.Text}: {explanation}" }];
         }
         catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
@@ -191,7 +191,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             try
             {
                 var view = await _actions.ObserveAsync(CancellationToken.None);
-                if (view.Slots is not { Ecs.Unread: null, ReadTooEarly: null }) return;
+                if (view.RollView is not { Ecs.Unread: null, ReadTooEarly: null }) return;
 
                 var cleanupStep = MarkCleanup.NextStepAfterHalt(view, haltReasons);
                 if (cleanupStep is null || !cleanupStep.Why.IsEmpty) return;

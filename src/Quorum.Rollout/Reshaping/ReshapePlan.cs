@@ -42,7 +42,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
         yield return new(ReshapeKind.EndDrain, (view.Marks.ExcludedByFilter | view.Marks.WithShutdownRecord) - departing);
         yield return new(ReshapeKind.ClearVotingExclusions, view.Marks.ExcludedFromVoting - departing);
 
-        yield return new(ReshapeKind.Roll, view.New);
+        yield return new(ReshapeKind.Roll, view.NewSlots);
         foreach (var slot in view.InOrder(view.ChangingRoles).Select(SlotSet.Of))
         {
             yield return new(ReshapeKind.Drain, slot.Where(view.MustBeEmptied));
@@ -63,10 +63,10 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
 
     private static ReshapeStep Describe(ReshapeView view, ReshapeDecision step, DrainPace lastDrain)
     {
-        var (copies, bytes) = step.Kind == ReshapeKind.Drain ? view.LoadOf(step.Slots) : default;
+        var (copies, bytes) = step.Kind == ReshapeKind.Drain ? view.ShardLoadOf(step.Slots) : default;
         var loadText = copies > 0 ? $": {Count(copies, "shard copy", "shard copies")}, {Size(bytes)}" : "";
         var estimate = copies > 0 ? EstimateOf(view, step.Slots) : null;
-        var timeText = estimate is var (seconds, rate) ? $", about {Seconds(seconds)} at {Size(rate)}/s" : "";
+        var timeText = estimate is var (seconds, rate) ? $", about {RoundedSeconds(seconds)} at {Size(rate)}/s" : "";
         if (copies > 0 && lastDrain.IsKnown) timeText += $" (last time {Size(lastDrain.Bytes)} took {RoundedDuration(lastDrain.Took)})";
 
         var text = step.Kind switch

@@ -20,7 +20,7 @@ internal static class ReshapeReason
 
     public static Finding Draining(ReshapeView view, SlotSet slots)
     {
-        var timeText = DrainTime.SecondsOf(view, slots) is { } seconds ? $", about {Seconds(seconds)} to go" : "";
+        var timeText = DrainTime.SecondsOf(view, slots) is { } seconds ? $", about {RoundedSeconds(seconds)} to go" : "";
         return new(DrainingName, DescribeRemaining(view, slots) + timeText, WatchRecoveriesHint) { AwaitsWork = true };
     }
 
@@ -41,7 +41,7 @@ internal static class ReshapeReason
         var findings =
             from shrink in IlmWork.Shrinks(view.Cluster)
             where slots.Contains(shrink.Slot) || view.Cluster.Shards.Any(shard => shard.Index == shrink.Index && shard.Touches(slots))
-            let text = $"ILM is shrinking {shrink.Index} on {view.Slots.NameOf(shrink.Slot)}, and the drain can finish only afterwards"
+            let text = $"ILM is shrinking {shrink.Index} on {view.RollView.NameOf(shrink.Slot)}, and the drain can finish only afterwards"
             let remedy = $"see what the shrink waits for: GET /{shrink.Index}/_ilm/explain and GET /_ilm/status; then run again"
             select new Finding(ShrinkingName, text, remedy) { AwaitsWork = true };
         return findings.FirstOrDefault();
@@ -81,7 +81,7 @@ internal static class ReshapeReason
 
     private static string DescribeRemaining(ReshapeView view, SlotSet slots)
     {
-        var (copies, bytes) = view.LoadOf(slots);
+        var (copies, bytes) = view.ShardLoadOf(slots);
         var slotsWithCopies = slots.Where(slot => view.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
         return $"{Count(copies, "shard copy", "shard copies")} ({Size(bytes)}) left on {view.Goal.Names(slotsWithCopies)}";
     }

@@ -34,7 +34,7 @@ internal static class ReshapeRules
     public static Func<ReshapeView, SlotSet, Finding?> RollRule(string name)
     {
         var rule = AllRules.InOrder.Single(each => each.Name == name);
-        return (view, slots) => rule.Check(view.Slots, slots);
+        return (view, slots) => rule.Check(view.RollView, slots);
     }
 
     private static Func<ReshapeView, SlotSet, Finding?> Rule(
@@ -51,7 +51,7 @@ internal static class ReshapeRules
 
     private static Obstacle? DeclaredSlotsAreUp(ReshapeView view, SlotSet slots)
     {
-        var upSlots = view.Slots.Up | (view.Slots.Outdated - view.Slots.Away);
+        var upSlots = view.RollView.Up | (view.RollView.Outdated - view.RollView.Away);
         var down = view.Shape.Staying - upSlots;
         if (down.IsEmpty) return null;
 
@@ -91,7 +91,7 @@ internal static class ReshapeRules
         if (foreignRecord is null) return null;
 
         return new(
-            $"{view.Slots.NameOf(foreignRecord.Slot)} has a shutdown record that somebody else created: \"{foreignRecord.Reason}\"",
+            $"{view.RollView.NameOf(foreignRecord.Slot)} has a shutdown record that somebody else created: \"{foreignRecord.Reason}\"",
             $"if nobody needs the record, delete it: DELETE /_nodes/{foreignRecord.NodeId}/shutdown; then run again");
     }
 
@@ -100,7 +100,8 @@ internal static class ReshapeRules
         var slot = (slots & view.Current.SlotsWithAnyRole(SlotRoles.AnyData)).Where(view.WithLeftoverFiles.ContainsKey).First;
         if (slot < 0) return null;
 
-        var filesText = $"its files may still be on {view.Slots.NameOf(slot)}. That slot can give up its data role only when they are gone";
+        var filesText =
+            $"its files may still be on {view.RollView.NameOf(slot)}. That slot can give up its data role only when they are gone";
         return new($"shard {view.WithLeftoverFiles[slot]} is moving, so {filesText}", WatchRecoveriesHint)
         {
             IsPassing = true,

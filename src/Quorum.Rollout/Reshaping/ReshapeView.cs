@@ -20,7 +20,7 @@ internal sealed class ReshapeView
         RollMemory memory)
     {
         Shape = shape;
-        Slots = new RollView(new Observation(now, ecs, cluster, NoRecord, bootstrapMarker, memory), Goal, policy);
+        RollView = new RollView(new Observation(now, ecs, cluster, NoRecord, bootstrapMarker, memory), Goal, policy);
         Marks = new RemovalMarks(cluster, Goal);
         Declared = RoleLayout.Of(Goal, slot => shape.Leaving.Contains(slot) ? SlotRoles.None : Goal.Slots[slot].Roles);
         Current = RoleLayout.Of(Goal, CurrentRolesOf);
@@ -47,7 +47,7 @@ internal sealed class ReshapeView
     public Shape Shape { get; }
 
     /// <summary>The state of each slot, as a roll classifies it.</summary>
-    public RollView Slots { get; }
+    public RollView RollView { get; }
 
     public RemovalMarks Marks { get; }
 
@@ -61,11 +61,11 @@ internal sealed class ReshapeView
 
     public Goal Goal => Shape.Goal;
 
-    public Policy Policy => Slots.Policy;
+    public Policy Policy => RollView.Policy;
 
-    public ClusterSnapshot Cluster => Slots.Cluster;
+    public ClusterSnapshot Cluster => RollView.Cluster;
 
-    public SlotSet New => Shape.Staying & Slots.Missing;
+    public SlotSet NewSlots => Shape.Staying & RollView.Missing;
 
     /// <summary>The slots that stay in the cluster, but whose master or data roles change.</summary>
     public SlotSet ChangingRoles { get; }
@@ -76,10 +76,10 @@ internal sealed class ReshapeView
     public SlotSet Shrinking { get; }
 
     /// <summary>The slots that are being removed and are still running, or that ECS may start at any moment.</summary>
-    public SlotSet ToStop => Shape.Leaving - Slots.Missing - Slots.Stopped - Slots.Stopping;
+    public SlotSet ToStop => Shape.Leaving - RollView.Missing - RollView.Stopped - RollView.Stopping;
 
     /// <summary>Slots that were told to stop, and whose task or node is still there.</summary>
-    public SlotSet ShuttingDown => Slots.Stopping | ((Slots.Missing | Slots.Stopped) & Cluster.Joined);
+    public SlotSet ShuttingDown => RollView.Stopping | ((RollView.Missing | RollView.Stopped) & Cluster.Joined);
 
     public SlotSet LosingVote =>
         (Current.SlotsWithAnyRole(SlotRoles.Master) - Declared.SlotsWithAnyRole(SlotRoles.Master)) & (ChangingRoles | ToStop);
@@ -129,13 +129,13 @@ internal sealed class ReshapeView
     /// </summary>
     public SlotSet NeedingShutdownRecord(SlotSet slots)
     {
-        if (!Slots.UsesRecords) return SlotSet.Empty;
+        if (!RollView.UsesRecords) return SlotSet.Empty;
 
         var withoutRecord = (slots & Shape.Leaving & Cluster.Joined).Where(slot => !HasShutdownRecord(slot));
         return withoutRecord - WithCopies(withoutRecord);
     }
 
-    public (int Copies, long Bytes) LoadOf(SlotSet slots)
+    public (int Copies, long Bytes) ShardLoadOf(SlotSet slots)
     {
         return (Cluster.Shards.Sum(CopiesOf), Cluster.Shards.Sum(shard => CopiesOf(shard) * shard.Bytes));
 
@@ -153,7 +153,7 @@ internal sealed class ReshapeView
 
     private SlotRoles CurrentRolesOf(int slot)
     {
-        var service = Slots.Ecs.Slots[slot];
+        var service = RollView.Ecs.Slots[slot];
         var planned = Goal.Slots[slot];
         if (!service.Exists || service.TaskDefinition == planned.Target) return Declared[slot];
 

@@ -89,7 +89,7 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
 
     private string DescribePrice(int gib)
     {
-        if (_prices!.Of(Product.VolumeGiB) is not { } perGiB) return "the price is not known";
+        if (_prices!.PriceOf(Product.VolumeGiB) is not { } perGiB) return "the price is not known";
 
         var regionNote = _prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}";
         return Prices.FormatChange(gib * perGiB) + regionNote;

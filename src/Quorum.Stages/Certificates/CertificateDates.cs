@@ -22,7 +22,7 @@ internal sealed record CertificateDates(
     DateTimeOffset Now, TlsState State, SigningDates Signing, CertificateValidity Ca, IReadOnlyList<SlotCertificates> Slots)
 {
     /// <summary>Every certificate is renewed in the last third of its validity period.</summary>
-    public const int RenewalDivisor = 3;
+    public const int RenewalWindowDivisor = 3;
 
     /// <summary>The minimum age at which a roll renews the certificates, so that frequent rolls do not write to SSM each time.</summary>
     private static readonly TimeSpan MinRenewalAge = CertificateAuthority.NodeValidity / 12;
@@ -45,7 +45,7 @@ internal sealed record CertificateDates(
 
     public DateTimeOffset NodesExpiry => Slots.Select(slot => slot.ExpiresAt).Append(Signing.Ends).Min();
 
-    public DateTimeOffset NodesDueFrom => NodesExpiry - (CertificateAuthority.NodeValidity / RenewalDivisor);
+    public DateTimeOffset NodesDueFrom => NodesExpiry - (CertificateAuthority.NodeValidity / RenewalWindowDivisor);
 
     public DateTimeOffset CaDueFrom => DueFrom(Ca.Ends);
 
@@ -82,9 +82,9 @@ internal sealed record CertificateDates(
     /// The timestamp that the next deployment puts on the task definitions as a label. It changes when the certificates are due for
     /// renewal, which makes every slot restart and load its new certificate.
     /// </summary>
-    public string? NextRenewalLabel => AreNodesDue ? Label(MayRenewEarly ? Now : Signing.At) : State.Renewal;
+    public string? NextRenewalLabel => AreNodesDue ? RenewalLabelOf(MayRenewEarly ? Now : Signing.At) : State.Renewal;
 
-    public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / RenewalDivisor);
+    public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / RenewalWindowDivisor);
 
     /// <summary>Returns new content for the SSM parameter <c>tls/state</c>, with the dates of the given certificates.</summary>
     public TlsState StateWithDatesOf(CertificateValidity stored, int generation)
@@ -119,5 +119,5 @@ internal sealed record CertificateDates(
         return new(why, CertificateExpiries.AdviceAfterExpiry(this));
     }
 
-    private static string Label(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture);
+    private static string RenewalLabelOf(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture);
 }

@@ -19,7 +19,7 @@ internal static class CertificateExpiries
 
         if (dates.Https is { } https)
         {
-            var dueFrom = ExpiringItem.WarningStart(CertificateDates.RenewalDivisor, https.Begins, https.Ends);
+            var dueFrom = ExpiringItem.WarningStart(CertificateDates.RenewalWindowDivisor, https.Begins, https.Ends);
             if (dates.ExpiredDescription is null) renewal = $"{StoreNewCertificateAdvice}, then run {Advice.Deploy}";
             yield return Item("https-certificate", "your HTTPS certificate", https.Ends, dueFrom, renewal);
         }
@@ -54,7 +54,7 @@ internal static class CertificateExpiries
             + $"then clear this warning with {Advice.Deploy.With("--clients-restarted")}";
         return new("ca-copies", what, expires, remedy)
         {
-            DueFrom = ExpiringItem.WarningStart(CertificateDates.RenewalDivisor, extendedAt, expires),
+            DueFrom = ExpiringItem.WarningStart(CertificateDates.RenewalWindowDivisor, extendedAt, expires),
         };
     }
 }

@@ -41,7 +41,7 @@ internal sealed class CertificateReader(
         foreach (var (slot, service) in goal.Slots.Zip(ecs.Slots).Where(pair => pair.Second.Exists))
         {
             var revision = service.Task?.TaskDefinition ?? service.TaskDefinition!;
-            var https = published.Https.Length == 0 ? null : await HttpsOrNullAsync(revision);
+            var https = published.HttpsCas.Length == 0 ? null : await HttpsOrNullAsync(revision);
             var isPrevious = formerSigningDates is not null && await HasPreviousGenerationAsync(state, slot.Name, revision, cancellation);
             var started = service.Task?.StartedAt;
             var expires = (isPrevious ? formerSigningDates! : signingDates).ExpiryFor(started);

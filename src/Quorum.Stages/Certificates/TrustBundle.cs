@@ -8,8 +8,8 @@ namespace Quorum.Certificates;
 /// nodes, only the cluster's own CAs are trusted, so that a certificate from the team's HTTPS CA cannot be used to join the cluster.
 /// </summary>
 /// <param name="Cluster">The cluster's own CAs, PEM.</param>
-/// <param name="Https">The CAs of the team's HTTPS certificates, PEM; may be empty.</param>
-internal sealed record TrustBundle(string Cluster, string Https)
+/// <param name="HttpsCas">The CAs of the team's HTTPS certificates, PEM; may be empty.</param>
+internal sealed record TrustBundle(string Cluster, string HttpsCas)
 {
     /// <summary>The container's entry point splits the bundle at this line. PEM parsers ignore the line.</summary>
     private const string Divider = "# HTTPS only\n";
@@ -29,9 +29,9 @@ internal sealed record TrustBundle(string Cluster, string Https)
         return this with { Cluster = string.Concat(texts) };
     }
 
-    public TrustBundle WithHttpsCa(string pem) => this with { Https = AppendIfMissing(Https, pem) };
+    public TrustBundle WithHttpsCa(string pem) => this with { HttpsCas = AppendIfMissing(HttpsCas, pem) };
 
-    public string ToText() => Https.Length == 0 ? Cluster : $"{Cluster.TrimEnd()}\n{Divider}{Https}";
+    public string ToText() => HttpsCas.Length == 0 ? Cluster : $"{Cluster.TrimEnd()}\n{Divider}{HttpsCas}";
 
     private static string AppendIfMissing(string bundlePem, string pem) =>
         bundlePem.Contains(pem.Trim(), StringComparison.Ordinal) ? bundlePem : $"{bundlePem.TrimEnd()}\n{pem}".TrimStart();

@@ -19,8 +19,9 @@ internal static class ClusterExtensions
         public SsmRollStore Store =>
             new(context.Aws.Ssm, context.Settings.ParameterPath) { Lock = RollPolicies.For(context.Settings).Lock };
 
-        public ProvisionStage CreateProvisionStage(PlanCheck? check = null, StackKeeping? keep = null, PlanCheck? beforeUpdate = null) =>
-            new(context.Clock, check: check, keep: keep)
+        public ProvisionStage CreateProvisionStage(
+            PlanCheck? check = null, StackKeeping? adjustSettings = null, PlanCheck? beforeUpdate = null) =>
+            new(context.Clock, check: check, keep: adjustSettings)
             {
                 Clients = context.StackClients,
                 BeforeUpdate = beforeUpdate,

@@ -9,7 +9,7 @@ namespace Quorum.Cluster;
 /// <summary>Reads the logs of the slots' containers.</summary>
 internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
 {
-    public const int Lines = 200;
+    public const int DefaultLineCount = 200;
 
     /// <param name="slot">Null for all slots.</param>
     /// <exception cref="InputException">The cluster has no such slot.</exception>

@@ -118,5 +118,5 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     /// <summary>Reads the last lines that the slots' containers wrote within the hour. It changes nothing.</summary>
     /// <param name="slot">Null for all slots.</param>
     public Task<IReadOnlyList<LogLine>> LogsAsync(string? slot, CancellationToken cancellation) =>
-        new ClusterLogs(context, Infra).ReadLastLinesAsync(slot, ClusterLogs.Lines, cancellation);
+        new ClusterLogs(context, Infra).ReadLastLinesAsync(slot, ClusterLogs.DefaultLineCount, cancellation);
 }

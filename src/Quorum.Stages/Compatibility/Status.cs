@@ -11,7 +11,7 @@ public sealed class Status(StageContext context, ProvisionedCluster cluster, boo
 {
     public Task RunAsync(IAnsiConsole console, CancellationToken cancellation)
     {
-        var display = new ProgramDisplay { Screen = console, OnData = console.Profile.Out.Writer.WriteLine };
+        var display = new ProgramDisplay { Stdout = console, OnData = console.Profile.Out.Writer.WriteLine };
         var run = new SingleRun(context, cluster) { Display = display };
         return run.RunAsync(new StatusCommand(watch, json), cancellation);
     }

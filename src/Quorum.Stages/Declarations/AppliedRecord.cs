@@ -8,9 +8,9 @@ namespace Quorum.Declarations;
 /// <param name="DeclaredHash">The hash of the file's definition.</param>
 /// <param name="StoredHash">The hash of the definition as Elasticsearch stored it.</param>
 internal sealed record AppliedRecord(
-    Id Id, bool IsCreatedByQuorum, string DeclaredHash = AppliedRecord.Pending, string StoredHash = AppliedRecord.Pending)
+    Id Id, bool IsCreatedByQuorum, string DeclaredHash = AppliedRecord.PendingHash, string StoredHash = AppliedRecord.PendingHash)
 {
-    public const string Prefix = "cluster.metadata.quorum.", Pending = "-";
+    public const string Prefix = "cluster.metadata.quorum.", PendingHash = "-";
 
     /// <summary>
     /// A placeholder for the hash of a file that was deleted from <c>cluster/</c>. It marks an item that Quorum could not remove from

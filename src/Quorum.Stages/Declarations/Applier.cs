@@ -46,7 +46,7 @@ internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchCli
         // disables the login.
         var isAccount = change.Id.Kind == Kind.User;
         var isCreated = change.Verb == Verb.Create || change.LastApplied is { IsCreatedByQuorum: true } || isAccount;
-        return new(change.Id, isCreated, change.LastApplied?.DeclaredHash ?? AppliedRecord.Pending);
+        return new(change.Id, isCreated, change.LastApplied?.DeclaredHash ?? AppliedRecord.PendingHash);
     }
 
     private static AppliedRecord? FinalRecord(Change change, ClusterContent? applied)
@@ -54,7 +54,7 @@ internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchCli
         if (change.Wanted is null) return null;
 
         var stored = applied?.Stored.GetValueOrDefault(change.Id);
-        return PendingRecord(change) with { DeclaredHash = change.Wanted.Hash, StoredHash = stored?.Hash ?? AppliedRecord.Pending };
+        return PendingRecord(change) with { DeclaredHash = change.Wanted.Hash, StoredHash = stored?.Hash ?? AppliedRecord.PendingHash };
     }
 
     private async Task PutAllOrNoneAsync(

@@ -101,7 +101,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
 
         // Treat an interrupted change as adding the login, because the user may exist while its password or API key is still missing.
-        { Verb: Verb.Update, LastApplied.StoredHash: AppliedRecord.Pending } => true,
+        { Verb: Verb.Update, LastApplied.StoredHash: AppliedRecord.PendingHash } => true,
         { Verb: Verb.Update } => DeclaredUsers.HasApiKey(change.Wanted) != DeclaredUsers.HasApiKey(change.Stored),
         _ => false,
     };
@@ -165,7 +165,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (applied is null)
             return NewChange(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
-        if (applied.StoredHash == AppliedRecord.Pending) return NewChange(Verb.Update, "an earlier run was interrupted");
+        if (applied.StoredHash == AppliedRecord.PendingHash) return NewChange(Verb.Update, "an earlier run was interrupted");
         if (Drift.RepairReason(stored, content) is { } drift) return NewChange(Verb.Update, drift);
         if (applied.StoredHash != stored.Hash)
             return NewChange(Verb.Update, "it was changed in the cluster, and is reset to match its file");

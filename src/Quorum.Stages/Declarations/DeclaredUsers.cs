@@ -101,7 +101,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     {
         if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
 
-        return content.AppliedRecords.GetValueOrDefault(new(Kind.User, account)) is { DeclaredHash: not AppliedRecord.Pending }
+        return content.AppliedRecords.GetValueOrDefault(new(Kind.User, account)) is { DeclaredHash: not AppliedRecord.PendingHash }
             ? account
             : null;
     }

@@ -38,7 +38,7 @@ internal static class Drift
         foreach (var definition in declared.Where(each => !content.UnsupportedKinds.Contains(each.Id.Kind)))
         {
             var applied = content.AppliedRecords.GetValueOrDefault(definition.Id);
-            if (applied is null || applied.StoredHash == AppliedRecord.Pending) continue;
+            if (applied is null || applied.StoredHash == AppliedRecord.PendingHash) continue;
 
             var stored = content.Stored.GetValueOrDefault(definition.Id);
             var why = DescribeChange(stored, applied, content);

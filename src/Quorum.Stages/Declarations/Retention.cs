@@ -35,20 +35,20 @@ internal static class Retention
     };
 
     /// <summary>Describes how a change to a policy, template or setting would delete data sooner.</summary>
-    /// <param name="present">The cluster's current templates and policies, for looking up inherited retention.</param>
-    /// <param name="future">The templates and policies after the deployment.</param>
+    /// <param name="currentDefinitions">The cluster's current templates and policies, for looking up inherited retention.</param>
+    /// <param name="finalDefinitions">The templates and policies after the deployment.</param>
     /// <returns>Phrases such as "let lifecycle policy logs delete indices after 7d".</returns>
     public static IEnumerable<string> DescribeReductions(
-        Change change, IReadOnlyDictionary<Id, Definition> present, IReadOnlyDictionary<Id, Definition> future)
+        Change change, IReadOnlyDictionary<Id, Definition> currentDefinitions, IReadOnlyDictionary<Id, Definition> finalDefinitions)
     {
         if (!change.ChangesCluster || change.Wanted is null) return [];
 
         // Switching a template to a lifecycle policy that deletes nothing does not shorten retention.
-        var after = ValuesOf(change.Wanted, future);
-        var policy = future.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyNamePath, "")));
+        var after = ValuesOf(change.Wanted, finalDefinitions);
+        var policy = finalDefinitions.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyNamePath, "")));
         if (policy is not null && !HasDeleteAction(JsonTree.Flatten(policy.Body))) after.Remove(PolicyNamePath);
 
-        return DescribeReductions(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
+        return DescribeReductions(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, currentDefinitions), after);
     }
 
     /// <summary>Describes how a new policy would delete the indices that already name it, as restored indices can.</summary>

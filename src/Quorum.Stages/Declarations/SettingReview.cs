@@ -85,7 +85,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         if (!_knownSettings.Contains(name)) return CheckUnknown(name, value);
         if (_knownSettings.MatchesOnlyModulePattern(name)) return CheckModuleSetting(name);
 
-        var isCertainlyStatic = HasListsForThisVersion || (!isEverDynamic && version < ChangeableSettings.Newest);
+        var isCertainlyStatic = HasListsForThisVersion || (!isEverDynamic && version < ChangeableSettings.NewestVersion);
         if (isCertainlyStatic) return StaticSettingProblem;
 
         file.Warn(

@@ -143,14 +143,14 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await AllGuards.RequireAsync(guarded, GuardPoint.Rolling);
         await AllGuards.RequireAsync(guarded, GuardPoint.FirstStop);
 
-        var (text, rolls, cluster, _) = await guarded.PreviewRollAsync();
+        var (text, hasSteps, cluster, _) = await guarded.PreviewRollAsync();
         var declared = await guarded.ReadDeclaredPlanAsync();
         if (declared.Text.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared.Text}";
 
         var kibana = await ClusterKibana.PlanAsync(context, cluster, run.Image, run.Cancellation);
         if (kibana is not null) text = $"{text.TrimEnd()}\nKibana: {kibana}";
 
-        var outcome = rolls || declared.HasChanges || kibana is not null
+        var outcome = hasSteps || declared.HasChanges || kibana is not null
             ? StageOutcome.Planned(Name, text.TrimEnd())
             : StageOutcome.Unchanged(Name, text.TrimEnd());
         return WithRevertNotice(guarded.AddTo(outcome), await removals.DescribeRevertAsync(run.Cancellation));

@@ -77,8 +77,11 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             await RecordResultAsync(context, plan, run.Cancellation);
             await run.Work.DeleteAllRecordsAsync();
 
-            var left = stack.State.Graph with { Resources = [.. stack.State.Graph.Resources.IntersectBy(plan.Kept, each => each.Urn)] };
-            var report = await ListRemainingResourcesAsync(run, left, plan.Kept, "remains");
+            var keptResources = stack.State.Graph with
+            {
+                Resources = [.. stack.State.Graph.Resources.IntersectBy(plan.Kept, each => each.Urn)]
+            };
+            var report = await ListRemainingResourcesAsync(run, keptResources, plan.Kept, "remains");
             foreach (var line in report.HowToDelete()) run.Output.Say(line);
             return outcome;
         }

@@ -29,7 +29,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
     /// deleted.</param>
     public async Task<List<RemainingResource>> ReadAsync(ResourceGraph stack, IReadOnlyList<string> keptUrns)
     {
-        Product[] products = [Product.VolumeGiB, Product.VolumeIops, Product.VolumeThroughput, Product.Key];
+        Product[] products = [Product.VolumeGiB, Product.VolumeIops, Product.VolumeThroughput, Product.KmsKey];
         var prices = await Prices.ForAsync(Settings, context.Clock, products, cancellation);
         return
         [
@@ -73,10 +73,10 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
 
     private static RemainingResource Describe(Volume volume, Prices prices)
     {
-        var (id, price) = (volume.VolumeId, MonthlyPriceText(volume.Size * prices.Of(Product.VolumeGiB), prices));
-        var isOfASlot = volume.Tags.Value(TaggedInstances.SlotTag) is not null;
-        if (isOfASlot || volume.Tags.Value(ReplacedVolumes.Tag) is not { } slot)
-            return new($"the volume {id}, {volume.Size} GiB, which is not in the stack", price) { KeepsData = isOfASlot };
+        var (id, price) = (volume.VolumeId, MonthlyPriceText(volume.Size * prices.PriceOf(Product.VolumeGiB), prices));
+        var belongsToSlot = volume.Tags.Value(TaggedInstances.SlotTag) is not null;
+        if (belongsToSlot || volume.Tags.Value(ReplacedVolumes.Tag) is not { } slot)
+            return new($"the volume {id}, {volume.Size} GiB, which is not in the stack", price) { KeepsData = belongsToSlot };
 
         var what = $"the replaced volume {id} of {slot}, {volume.Size} GiB";
         return new(what, price) { DeleteCommands = [ShellCommand.Of($"aws ec2 delete-volume --volume-id {id}")] };

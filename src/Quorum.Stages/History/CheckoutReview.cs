@@ -62,7 +62,7 @@ internal sealed class CheckoutReview(StageContext context)
 
         try
         {
-            var needed = MissingIn(folder).Where(missing => SourceFolders.Needs(Root, folder, missing));
+            var needed = MissingIn(folder).Where(missing => SourceFolders.IsRequired(Root, folder, missing));
             return _problems[folder] = [.. needed.Select(missing => missing.Describe(Root))];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

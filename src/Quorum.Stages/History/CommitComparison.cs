@@ -14,7 +14,7 @@ internal static class CommitComparison
     public static string? WhyEdited(QuorumSettings settings)
     {
         var main = MainBranch.Of(settings);
-        if (main.IsCheckedOut || main.IsPullRequestToMain || DeployedCommit.HasCommandLineOverrides) return null;
+        if (main.IsJobOnMain || main.IsPullRequestToMain || DeployedCommit.HasCommandLineOverrides) return null;
 
         var checkout = new Checkout(settings.Root);
         if (checkout.Head() is not { } head) return checkout.FindGitRefusal()?.What;

@@ -45,13 +45,13 @@ internal sealed class Configuration(QuorumSettings settings)
 
     public Manifest FullManifest => Manifest.Join(Stack, Nodes, Definitions, Kibana);
 
-    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.ForNodes(RequireReadable(SourceFolders.Nodes))];
+    private List<(Item, string)> ImageItems => field ??= [.. ImageSettings(), .. FileItems.ForNodes(RequireReadable(SourceFolders.Nodes))];
 
     /// <summary>
     /// Lists the settings and file hashes of the given nodes. The caller supplies the nodes because, if <c>ProvisionInfra</c> is skipped,
     /// the nodes that exist in AWS may differ from the nodes in the profile.
     /// </summary>
-    public Manifest ManifestForNodes(IEnumerable<PlannedNode> nodes) => new([.. Image, .. SlotItems(nodes)]);
+    public Manifest ManifestForNodes(IEnumerable<PlannedNode> nodes) => new([.. ImageItems, .. SlotItems(nodes)]);
 
     private IEnumerable<(Item, string)> SlotItems(IEnumerable<PlannedNode> nodes)
     {

@@ -38,7 +38,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     {
         var checkout = new Checkout(root);
         var newest = deployed.Newest;
-        var commitText = deployed.WentBackFrom is null
+        var commitText = deployed.NewerDeployedCommit is null
             ? $"{newest}, the commit that was last deployed"
             : $"{newest}, the newest commit that was deployed";
 
@@ -55,11 +55,11 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         }
 
         if (checkout.HeadContains(newest.Id))
-            return deployed.EditedIn is null
+            return deployed.EditedCheckoutId is null
                 ? null
                 : ForDeployedEdits(deployed, checkout, isMainWorkflow, deployed.IsReproducibleIn(root), nextCommand);
 
-        var isFromMain = deployed is { Base: null, EditedIn: null };
+        var isFromMain = deployed is { MergeBase: null, EditedCheckoutId: null };
         var isOlder = newest.IsNewerThan(checkout) && (isFromMain || checkout.IsHeadAncestorOf(newest.Id));
         if (isOlder && (!isMainWorkflow || checkout.IsHeadAncestorOf(newest.Id) || checkout.IsShallow()))
         {
@@ -73,7 +73,8 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         // a checkout with an older commit date was already caught above.
         if (checkout.IsShallow() && isMainWorkflow && isFromMain) return null;
 
-        var mergeBase = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
+        var mergeBase = checkout.MergeBaseWith(newest.Id)
+            ?? (deployed.NewerDeployedCommit is null ? checkout.MergeBaseWith(deployed.MergeBase) : null);
         if (mergeBase is null && checkout.IsShallow())
         {
             var unshallowAdvice =
@@ -96,8 +97,8 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         // Container jobs often run where git refuses to work. They are trusted as long as only commits of the main branch are deployed.
         Divergence? FromGitError(Problem cause)
         {
-            var hasForeignEdits = isMainWorkflow ? deployed.EditedIn is not null : !deployed.IsReproducibleIn(root);
-            var mayBeAHotfix = hasForeignEdits || deployed.Base is not null;
+            var hasForeignEdits = isMainWorkflow ? deployed.EditedCheckoutId is not null : !deployed.IsReproducibleIn(root);
+            var mayBeAHotfix = hasForeignEdits || deployed.MergeBase is not null;
             if (isMainWorkflow && !mayBeAHotfix) return null;
 
             var why = $"{cause.What}, so Quorum cannot tell whether it includes {commitText}";
@@ -140,7 +141,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     /// <param name="oldestCommit">The oldest commit to search, or null for the whole history.</param>
     private Divergence WithCommitsToSearch(Checkout checkout, string? oldestCommit)
     {
-        var commits = checkout.Changes(after: oldestCommit, max: Checkout.MaxCommitsToSearch + 1);
+        var commits = checkout.CommitsWithChanges(after: oldestCommit, max: Checkout.MaxCommitsToSearch + 1);
         var limitNote = $". Quorum searched only the newest {Checkout.MaxCommitsToSearch} commits that changed the cluster's files, "
             + "so an older one may have the deployed changes";
         return this with

@@ -31,7 +31,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         var removals = ThreeWayComparison.UndoneChanges(
             Removals.FindInStack(stack, context.Settings.Infra),
             _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => Removals.FindInStack(stack, earlier.Settings.Infra)),
-            (removal, then) => !then.Exists(each => each.Key == removal.Key));
+            (removal, pastVersion) => !pastVersion.Exists(each => each.Key == removal.Key));
         var undone = UndoneChanges(Deployed.Stack, earlier => earlier.Stack).SelectMany(part => part.Removals);
         return [new(divergence, [.. removals, .. undone]) { AffectsStack = true }];
     }
@@ -59,7 +59,9 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
             var candidates = (removals ?? []).Where(removal => !divergence.IsFromOwnEdits || removal.Verb == Removal.ReEnableVerb);
             var pastDefinitions = _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Declared);
             return new(
-                divergence, ThreeWayComparison.UndoneChanges(candidates, pastDefinitions, (removal, then) => removal.IsDeclaredBy!(then)))
+                divergence,
+                ThreeWayComparison.UndoneChanges(
+                    candidates, pastDefinitions, (removal, pastVersion) => removal.IsDeclaredBy!(pastVersion)))
             { IsClusterUnreadable = removals is null };
         }
     }
@@ -111,7 +113,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
         // Compare the checkout with the commit that is deployed now. Ignore any newer commit that was deployed earlier, because its changes
         // have already been reverted.
-        if (DivergenceFrom(commit with { WentBackFrom = null }) is not { IsFromOwnEdits: false } divergence
+        if (DivergenceFrom(commit with { NewerDeployedCommit = null }) is not { IsFromOwnEdits: false } divergence
             || IsDeliberateRevert(divergence))
             return [];
         if (_pastConfigurations.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];

@@ -5,11 +5,11 @@ using Quorum.Pipeline;
 namespace Quorum.History;
 
 /// <summary>What deploying this checkout would change, compared with the deployment history.</summary>
-/// <param name="Content">A hash of the checkout's image tag and node settings.</param>
+/// <param name="ContentHash">A hash of the checkout's image tag and node settings.</param>
 /// <param name="Rollback">Whether the checkout would reapply changes that were rolled back. Null if no rolled-back changes are on
 /// record.</param>
 internal sealed record NextDeployment(
-    DeploymentRecord Record, Configuration Wanted, Manifest Nodes, string Content, RollbackVerdict? Rollback)
+    DeploymentRecord Record, Configuration Wanted, Manifest Nodes, string ContentHash, RollbackVerdict? Rollback)
 {
     /// <summary>
     /// True if Deploy must not update the nodes, because the checkout still contains the changes that Rollback reverted. <c>--allow
@@ -22,9 +22,9 @@ internal sealed record NextDeployment(
     /// True if running Rollback now would mark this checkout's node configuration as faulty ("rejected"). False if the configuration
     /// already has that mark.
     /// </summary>
-    public bool RollbackWouldReject => Record.Deployed.Rejected?.Content != Content
+    public bool RollbackWouldReject => Record.Deployed.Rejected?.Content != ContentHash
         && Record.Deployed.LastChange?.Revisions is not null
-        && Record.Deployed.NextRejection(removesSecrets: false)?.Bad.Content == Content;
+        && Record.Deployed.NextRejection(removesSecrets: false)?.Bad.Content == ContentHash;
 
     public Advice OverrideAdvice =>
         Wanted.Settings.Consent.CommandWithAllow([RollbackVerdict.ConsentName], Advice.Deploy with { OfThisCheckout = true });
@@ -38,7 +38,7 @@ internal sealed record NextDeployment(
             if (Record.History.Damage is { } damage) yield return damage;
             if (IsHeldBack) yield break;
 
-            var facts = new RollbackFacts(Record.Deployed, Content, Nodes) { ManifestOf = Record.History.ManifestOf };
+            var facts = new RollbackFacts(Record.Deployed, ContentHash, Nodes) { ManifestOf = Record.History.ManifestOf };
             var previouslyRejected = facts.ReappliedChanges(Record.History.Rejections).Select(change => $"{change}");
             var reappliedText = Words.List((Rollback?.ReappliedChanges ?? []).Union(previouslyRejected), RollbackVerdict.MaxChangesNamed);
             if (reappliedText != "") yield return $"this deployment reapplies changes that were rolled back: {reappliedText}";
@@ -60,7 +60,7 @@ internal sealed record NextDeployment(
 
         var (deployed, history) = record;
         using var pastConfigurations = new PastConfigurations(context.Settings);
-        var facts = new RollbackFacts(deployed, next.Content, next.Nodes)
+        var facts = new RollbackFacts(deployed, next.ContentHash, next.Nodes)
         {
             ManifestOf = part => pastConfigurations.ManifestOf(part, history, earlier => earlier.Nodes),
             StoredSecrets = deployed.RejectedSecrets is { Count: > 0 } ? await context.SecretVersionsAsync(cancellation) : [],

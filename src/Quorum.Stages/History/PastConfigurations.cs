@@ -57,7 +57,7 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     /// read from the deployed commit, provided that the deployment included no uncommitted edits.
     /// </summary>
     public Manifest? ManifestOf(DeployedPart? deployed, DeploymentHistory history, Func<Configuration, Manifest> selector) =>
-        history.ManifestOf(deployed) ?? (deployed?.Commit is { EditedIn: null } commit ? Read(commit.Id, selector) : null);
+        history.ManifestOf(deployed) ?? (deployed?.Commit is { EditedCheckoutId: null } commit ? Read(commit.Id, selector) : null);
 
     /// <summary>Returns the settings that this run has with the parameters files of another folder.</summary>
     /// <exception cref="StageException">Those files are invalid.</exception>
@@ -105,7 +105,7 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
 
         target.ReplaceContent(files);
         var root = target.PathOf(prefix);
-        var needed = missing.Where(each => SourceFolders.Needs(root, each.Folder, each.Content));
+        var needed = missing.Where(each => SourceFolders.IsRequired(root, each.Folder, each.Content));
         var unreadable = needed.ToLookup(each => each.Folder, each => each.Content.Describe(root));
         return (files, new Configuration(SettingsIn(root, settings, IgnoresOverrides)) { UnreadableFolders = unreadable });
     }

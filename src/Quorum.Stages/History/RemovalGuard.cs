@@ -32,7 +32,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private MainBranch Main => MainBranch.Of(context.Settings);
 
-    private bool IsMainWorkflow => Main.IsCheckedOut || (IsPreview && Main.IsPullRequestToMain);
+    private bool IsMainWorkflow => Main.IsJobOnMain || (IsPreview && Main.IsPullRequestToMain);
 
     /// <summary>Decides whether the changes returned by <see cref="ReadChangesAsync"/> are allowed.</summary>
     public RemovalPolicy Policy => new(context.Settings, confirm, RerunCommand);
@@ -139,15 +139,16 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         string? RevertNoticeFor(DeployedCommit deployed)
         {
             var headId = Checkout.ShortId(head);
-            if (deployed.Commit.IsNewerThan(checkout) && (deployed.Base is null || checkout.IsHeadAncestorOf(deployed.Id)))
+            if (deployed.Commit.IsNewerThan(checkout) && (deployed.MergeBase is null || checkout.IsHeadAncestorOf(deployed.Id)))
                 return $"from the deployed commit {deployed.Commit} to the older commit {headId}";
 
-            var isUnknown = checkout.IsShallow() || (IsMainWorkflow && deployed.Base is null);
+            var isUnknown = checkout.IsShallow() || (IsMainWorkflow && deployed.MergeBase is null);
             if (isUnknown || checkout.HeadContains(deployed.Id)) return null;
 
             var isSquashed =
-                checkout.Changes(checkout.MergeBaseWith(deployed.Base)).Any(commit => checkout.FilesHashOf(commit) == deployed.Files);
-            return deployed.Base is not null && (isSquashed || reader.HistoryHasDeployedValues())
+                checkout.CommitsWithChanges(checkout.MergeBaseWith(deployed.MergeBase))
+                    .Any(commit => checkout.FilesHashOf(commit) == deployed.FilesHash);
+            return deployed.MergeBase is not null && (isSquashed || reader.HistoryHasDeployedValues())
                 ? null
                 : $"from the deployed commit {deployed.Commit} to commit {headId}, whose history does not include the deployed commit. "
                     + $"Changes that exist only in the deployed commit may be undone";

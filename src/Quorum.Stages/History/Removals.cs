@@ -84,7 +84,7 @@ internal sealed class Removals(StageContext context)
     {
         var name = $"{change.Id}";
         var affectsAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
-        var hasFileChanged = change.LastApplied is { StoredHash: not AppliedRecord.Pending } applied
+        var hasFileChanged = change.LastApplied is { StoredHash: not AppliedRecord.PendingHash } applied
             && applied.DeclaredHash != change.Wanted?.Hash;
         Removal? removal = change.Verb switch
         {

@@ -10,7 +10,7 @@ internal static class RestartCause
     /// <returns>One line for a list of changes, or none.</returns>
     public static string[] Of(NextDeployment next)
     {
-        if (next.IsHeldBack || next.Record.Deployed.Nodes is not { } nodes || nodes.Content == next.Content) return [];
+        if (next.IsHeldBack || next.Record.Deployed.Nodes is not { } nodes || nodes.Content == next.ContentHash) return [];
 
         return next.Record.History.ManifestOf(nodes)?.ChangesTo(next.Nodes) is [] ? [DescribeReleaseChange(nodes.Release)] : [];
     }

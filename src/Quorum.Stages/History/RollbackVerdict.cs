@@ -5,8 +5,10 @@ using Quorum.Infra;
 namespace Quorum.History;
 
 /// <summary>The data needed to decide whether deploying a checkout would reapply changes that were rolled back.</summary>
-/// <param name="Content">A hash of the checkout's image tag and node settings, for comparison with the hashes of past deployments.</param>
-internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest Wanted)
+/// <param name="ContentHash">
+/// A hash of the checkout's image tag and node settings, for comparison with the hashes of past deployments.
+/// </param>
+internal sealed record RollbackFacts(Deployed Deployed, string ContentHash, Manifest Wanted)
 {
     /// <summary>Returns the settings and file hashes of a past node configuration, or null if they are unknown.</summary>
     public Func<DeployedPart?, Manifest?> ManifestOf { get; init; } = _ => null;
@@ -55,7 +57,7 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
 
         bool IsReapplied(Rejection earlier) => facts.ChangesOf(earlier) is [_, ..] changes
             ? HasNoCorrection(facts, changes, reapplied)
-            : facts.Content == earlier.Bad.Content && facts.Content != deployed.Nodes?.Content;
+            : facts.ContentHash == earlier.Bad.Content && facts.ContentHash != deployed.Nodes?.Content;
     }
 
     /// <summary>
@@ -78,7 +80,7 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
 
     private static RollbackVerdict ForLastRollback(RollbackFacts facts, List<Difference> reapplied)
     {
-        var (deployed, content, wanted) = facts;
+        var (deployed, contentHash, wanted) = facts;
         var rejection = deployed.Rejections[^1];
         var (bad, good) = rejection;
 
@@ -86,7 +88,8 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
         // complete revert, which can be recognised by the hash of the last good configuration.
         if (facts.ChangesOf(rejection) is not { } changes)
         {
-            var isReverted = content != bad.Content && (content == good?.Content || facts.ManifestOf(good)?.ChangesTo(wanted) is []);
+            var isReverted = contentHash != bad.Content
+                && (contentHash == good?.Content || facts.ManifestOf(good)?.ChangesTo(wanted) is []);
             return new(!isReverted, [], []);
         }
 
@@ -99,7 +102,7 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
         // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
         // secure setting, a different image, or a different Quorum release.
         if (rejectedSecrets.Count > 0) return verdict with { BlocksNodeUpdates = secrets.Count == rejectedSecrets.Count };
-        if (bad.Release == good?.Release) return verdict with { BlocksNodeUpdates = content == bad.Content };
+        if (bad.Release == good?.Release) return verdict with { BlocksNodeUpdates = contentHash == bad.Content };
         return bad.Release == QuorumRelease.Current
             ? verdict with { ReappliedChanges = [$"the update to Quorum {bad.Release}"] }
             : verdict with { BlocksNodeUpdates = false };

@@ -20,12 +20,12 @@ internal static class SourceFolders
 
     public static bool IsProfile(string name) => name.Split('.') is ["parameters", .., "json"];
 
-    public static bool Needs(string root, string folder, MissingContent missing)
+    public static bool IsRequired(string root, string folder, MissingContent missing)
     {
-        var real = GitPaths.RealPath(Path.Combine(root, folder));
-        var path = GitPaths.Relative(real, missing.Path);
+        var realFolder = GitPaths.RealPath(Path.Combine(root, folder));
+        var path = GitPaths.Relative(realFolder, missing.Path);
         if (Path.GetExtension(path) == ".md") return false;
-        if (path == "." || !GitPaths.IsWithin(real, missing.Path)) return true;
+        if (path == "." || !GitPaths.IsWithin(realFolder, missing.Path)) return true;
 
         return folder switch
         {
@@ -33,7 +33,7 @@ internal static class SourceFolders
 
             // Other tools may keep their files in infra/ too. The compiler reports code that the Pulumi program lacks.
             Infra => Path.GetExtension(path) == ".cs" || path == "ami.lock.json",
-            Nodes or Kibana => IsReadByQuorum(path) || !DockerIgnore.Read(real).Ignores(path),
+            Nodes or Kibana => IsReadByQuorum(path) || !DockerIgnore.Read(realFolder).Ignores(path),
             _ => true,
         };
     }

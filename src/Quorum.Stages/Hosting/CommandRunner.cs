@@ -128,7 +128,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         // Cancel the command if the run loses the cluster's lock. Do not do this for a StageContext that the caller supplied: the caller
         // may reuse it, and every later command would be cancelled too.
-        var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
+        var lockLost = _ownsContext ? Context.Lock.LockLostToken : CancellationToken.None;
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
         var run = new CommandRun(Context, Results, output, cancellation.Token) { DeploysTheCheckout = Subject.DeployTarget is not null };
         if (_ownsContext) Context.Say = output.Say;

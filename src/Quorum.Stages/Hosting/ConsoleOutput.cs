@@ -7,9 +7,9 @@ using Spectre.Console;
 namespace Quorum.Hosting;
 
 /// <summary>Writes a command's output to a console. The live progress is cleared before each line is written.</summary>
-internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen, UserPrompt prompt) : IOutput
+internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole dataConsole, UserPrompt prompt) : IOutput
 {
-    public IAnsiConsole Screen => screen;
+    public IAnsiConsole Stdout => dataConsole;
 
     public bool IsVerbose { get; init; }
 
@@ -26,7 +26,7 @@ internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console,
     public void Print(string line)
     {
         progress.Clear();
-        screen.Print(line);
+        dataConsole.Print(line);
     }
 
     public string? Ask(string question)

@@ -15,7 +15,7 @@ internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) 
     /// <summary>Receives the outcome of each successful command.</summary>
     public Action<StageOutcome> OnCompleted { get; init; } = _ => { };
 
-    public IAnsiConsole Screen { get => field ?? AnsiConsole.Console; init; }
+    public IAnsiConsole Stdout { get => field ?? AnsiConsole.Console; init; }
 
     public bool IsVerbose => true;
 

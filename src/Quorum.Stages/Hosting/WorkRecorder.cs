@@ -147,7 +147,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         var context = run.Context;
         var stages = StagesFrom(command);
         var resumeCommand = stages is [_] ? command.ResumeCommand : Advice.To(stages[^1].DeployTarget!);
-        var ownRecord = new WorkRecord(resumeCommand.Target, context.Lock.SharedLock.Name, context.Clock.Now)
+        var ownRecord = new WorkRecord(resumeCommand.Target, context.Lock.BorrowingOwner.Name, context.Clock.Now)
         {
             Options = NullIfAnySecret(WorkOption.Of(resumeCommand)),
             Settings = [.. CommandOptions.Of(run.Settings, resumeCommand).Select(Masked)],

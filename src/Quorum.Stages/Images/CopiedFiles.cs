@@ -70,7 +70,7 @@ internal static partial class CopiedFiles
             }
 
             var remedy = path.Split('/')[0] == "config"
-                ? $"add to the Dockerfile: {kind.CopyConfig}"
+                ? $"add to the Dockerfile: {kind.CopyConfigStep}"
                 : "move it into config/, or add a COPY to the Dockerfile";
             findings.Warn(path, null, problem, remedy);
         }

@@ -20,7 +20,7 @@ public sealed partial record ImageSource(
         new(new Dictionary<string, string?>(), IsComplete: false);
 
     /// <summary>The image's node attributes and files, which are used to validate the definitions in <c>cluster/</c>.</summary>
-    internal NodeImage Node => new(Attributes, ConfigFiles, IsConfigFileListComplete);
+    internal NodeImage NodeImage => new(Attributes, ConfigFiles, IsConfigFileListComplete);
 
     private HashSet<string> ConfigFiles { get; init; } = [];
 

@@ -18,7 +18,7 @@ internal static partial class StepReview
             foreach (var (variable, value) in step.Variables)
             {
                 var name = step.Is("ENV") ? SettingOf(variable) : null;
-                SecretSettings.Report(kind, File, new(step.Line, name ?? variable, [value], ""), findings);
+                SecretSettings.ReportIfSecret(kind, File, new(step.Line, name ?? variable, [value], ""), findings);
             }
         }
     }

@@ -32,7 +32,7 @@ internal sealed class CurlProxy : IDisposable
 
     public int ForwardedCount => _proxy.Passed;
 
-    private string Options => $"""
+    private string OptionsText => $"""
         header = "{LocalProxy.TokenHeader}: {_proxy.Token}"
         header = "Host: {Address.Authority}"
         noproxy = "127.0.0.1"
@@ -49,7 +49,7 @@ internal sealed class CurlProxy : IDisposable
         {
             proxy._proxy.Start();
             proxy._file = await TempFiles.WriteSecretAsync(
-                run.Settings, "connect.curl", proxy.Options, run.Cancellation);
+                run.Settings, "connect.curl", proxy.OptionsText, run.Cancellation);
             return proxy;
         }
         catch

@@ -17,15 +17,16 @@ internal sealed record LogsCommand(string? LogsOf) : View
         var cluster = await run.ClusterAsync();
 
         // One extra line shows whether any are left out.
-        var lines = await new ClusterLogs(run.Context, cluster.Infra).ReadLastLinesAsync(LogsOf, ClusterLogs.Lines + 1, run.Cancellation);
+        var lines = await new ClusterLogs(run.Context, cluster.Infra)
+            .ReadLastLinesAsync(LogsOf, ClusterLogs.DefaultLineCount + 1, run.Cancellation);
 
-        foreach (var line in lines.TakeLast(ClusterLogs.Lines))
+        foreach (var line in lines.TakeLast(ClusterLogs.DefaultLineCount))
             run.Output.Print(Redaction.Shared.Apply($"{line.At:HH:mm:ss.fff} {line.Slot} {line.Text}"));
         if (lines.Count == 0) run.Output.Say("no log lines were written within the last hour");
-        if (lines.Count <= ClusterLogs.Lines) return;
+        if (lines.Count <= ClusterLogs.DefaultLineCount) return;
 
         var tail = run.Settings.AwsCli.With("--region", cluster.Infra.Region, "logs", "tail", cluster.Infra.LogGroup, "--since", "1h");
         if (LogsOf is not null) tail = tail.With("--log-stream-name-prefix", $"{LogsOf}/");
-        run.Output.Say($"These are only the newest {ClusterLogs.Lines} lines. To read the whole last hour: {tail}");
+        run.Output.Say($"These are only the newest {ClusterLogs.DefaultLineCount} lines. To read the whole last hour: {tail}");
     }
 }

@@ -145,7 +145,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     public async Task<string> StatusAsync(CancellationToken cancellation)
     {
         var state = await Service.ReadAsync(cancellation);
-        if (state.Problem is not null) return $"{state}: {KibanaService.Logs}";
+        if (state.Problem is not null) return $"{state}: {KibanaService.LogsAdvice}";
         if (await Address.FindHealthProblemAsync(state, cancellation) is { } problem)
             return $"{state}, but {problem}: {Address.HealthRemedy}";
 
@@ -161,7 +161,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
         var finding = Evaluate(state, version);
         return CheckResult.Of(
-            KibanaComponent.Name, $"to see the cause, run {KibanaService.Logs}; to restart Kibana, run {Advice.Deploy}", [finding]);
+            KibanaComponent.Name, $"to see the cause, run {KibanaService.LogsAdvice}; to restart Kibana, run {Advice.Deploy}", [finding]);
     }
 
     /// <summary>Describes what a deployment would do to Kibana, without changing anything.</summary>

@@ -25,7 +25,8 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         if (state.Address is null)
         {
             throw new StageException(
-                $"Kibana cannot be opened: {state}.", $"to see the cause, run {KibanaService.Logs}; to start Kibana, run {Advice.Deploy}");
+                $"Kibana cannot be opened: {state}.",
+                $"to see the cause, run {KibanaService.LogsAdvice}; to start Kibana, run {Advice.Deploy}");
         }
 
         if (throughSsm) await RequireTunnelAsync(state.Address, cancellation);

@@ -32,7 +32,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
 
     private readonly EcsClusterReader _reader = new(ecs, cluster);
 
-    public static Advice Logs => Advice.Logs.With("--logs-of", KibanaComponent.Name);
+    public static Advice LogsAdvice => Advice.Logs.With("--logs-of", KibanaComponent.Name);
 
     public Task<KibanaState> ReadAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "Kibana's service could not be read", "ecs:Describe*, ecs:List*",
@@ -48,8 +48,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     public async Task RunAsync(string revision, KibanaOutputs outputs, CancellationToken cancellation, Func<Task>? whenHealthy = null)
     {
         var current = await ReadAsync(cancellation);
-        var stoppedBefore = current.Tasks.Except(current.LiveTasks).Select(task => task.TaskArn).ToHashSet();
-        var inPreviousSubnets = current.HasSubnetsOf(outputs) ? [] : current.LiveTasks.Select(task => task.TaskArn).ToHashSet();
+        var earlierStoppedArns = current.Tasks.Except(current.LiveTasks).Select(task => task.TaskArn).ToHashSet();
+        var oldSubnetTaskArns = current.HasSubnetsOf(outputs) ? [] : current.LiveTasks.Select(task => task.TaskArn).ToHashSet();
         if (current.Service is null)
             await ChangeAsync(() => ecs.CreateServiceAsync(CreateRequest(revision, outputs), cancellation), cancellation);
         else
@@ -63,15 +63,16 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
 
             var stopped = current.Tasks.Except(current.LiveTasks);
             var failedCount = stopped.Count(
-                task => task.TaskDefinitionArn == revision && !stoppedBefore.Contains(task.TaskArn));
+                task => task.TaskDefinitionArn == revision && !earlierStoppedArns.Contains(task.TaskArn));
             if (failedCount >= MaxFailedTasks || (failedCount > 0 && current.HasRolloutFailed)) break;
         }
 
         throw new StageException(
-            $"Kibana does not start: {current}. Elasticsearch is not affected.", $"find the cause with {Logs}; then run {Advice.Rerun}");
+            $"Kibana does not start: {current}. Elasticsearch is not affected.",
+            $"find the cause with {LogsAdvice}; then run {Advice.Rerun}");
 
         // When the subnets change, ECS replaces a task even if its revision is the same.
-        bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inPreviousSubnets.Contains(task.TaskArn);
+        bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !oldSubnetTaskArns.Contains(task.TaskArn);
     }
 
     /// <summary>Stops the service, and waits until every task has stopped.</summary>

@@ -20,11 +20,11 @@ internal static class LocalWatermarks
     public static void UpdateMarkerFile(QuorumSettings settings)
     {
         var markerPath = Path.Combine(settings.LocalFolder, MarkerFile);
-        if (AreDeclared(settings)) File.Delete(markerPath);
+        if (DeclaresWatermarks(settings)) File.Delete(markerPath);
         else File.WriteAllText(markerPath, "");
     }
 
-    private static bool AreDeclared(QuorumSettings settings)
+    private static bool DeclaresWatermarks(QuorumSettings settings)
     {
         try
         {

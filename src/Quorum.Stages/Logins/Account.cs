@@ -42,7 +42,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     /// The name of the build target that manages this login, such as "Application" for <c>./build.sh Application</c>. A login with only
     /// custom roles is managed by "Reader".
     /// </summary>
-    internal string Target
+    internal string BuildTarget
     {
         get
         {
@@ -53,7 +53,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     }
 
     /// <summary>The command that creates any missing parts of the account and prints its connection details.</summary>
-    internal Advice Command => Advice.To(Target).With($"--{Target.ToLowerInvariant()}-name", Name);
+    internal Advice Command => Advice.To(BuildTarget).With($"--{BuildTarget.ToLowerInvariant()}-name", Name);
 
     /// <summary>An application's permissions; null if they were not specified.</summary>
     internal ApplicationRights? Permissions { get; private init; }

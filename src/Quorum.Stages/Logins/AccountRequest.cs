@@ -24,7 +24,7 @@ public sealed partial record AccountRequest(
     internal ApplicationRights? Permissions { get; init; }
 
     /// <summary>If null, the login keeps its current API key setting.</summary>
-    internal ApiKeySetting? Key { get; init; }
+    internal ApiKeySetting? KeySetting { get; init; }
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null) =>
@@ -48,7 +48,7 @@ public sealed partial record AccountRequest(
         var chosenKey = ReadKey(key, actionConflict, problems);
 
         if (problems.Count > 0) throw new InputException(problems);
-        return new(kind, name, chosenAction, patterns) { Permissions = chosenPermissions, Key = chosenKey };
+        return new(kind, name, chosenAction, patterns) { Permissions = chosenPermissions, KeySetting = chosenKey };
     }
 
     private static void CheckName(AccountKind kind, string name, List<InputProblem> problems)
@@ -124,7 +124,7 @@ public sealed partial record AccountRequest(
             var indices = string.Join('+', Indices);
             if (indices.Length > 0) command = command.With($"--{Kind}-indices".ToLowerInvariant(), indices);
             if (Permissions is { } permissions) command = command.With("--application-rights", ApplicationRole.ToText(permissions));
-            return Key is null ? command : command.With("--login-key", Key);
+            return KeySetting is null ? command : command.With("--login-key", KeySetting);
         }
     }
 

@@ -11,7 +11,7 @@ internal static class KeyExpiries
 {
     public const string Kind = "api-key";
 
-    private const int RenewalDivisor = 3;
+    private const int WarningLifetimeDivisor = 3;
 
     public static async Task<IReadOnlyList<ExpiringItem>> ReadAsync(
         ElasticsearchClient client, DateTimeOffset now, CancellationToken cancellation)
@@ -50,6 +50,9 @@ internal static class KeyExpiries
 
         var createdAt = DateTimeOffset.FromUnixTimeMilliseconds(key.Creation);
         var rotateCommand = account.Command.With("--login-action", "rotate");
-        return new(Kind, what, expiresAt, rotateCommand) { DueFrom = ExpiringItem.WarningStart(RenewalDivisor, createdAt, expiresAt) };
+        return new(Kind, what, expiresAt, rotateCommand)
+        {
+            DueFrom = ExpiringItem.WarningStart(WarningLifetimeDivisor, createdAt, expiresAt)
+        };
     }
 }

@@ -40,8 +40,8 @@ internal abstract record LoginCommand : Command
     public static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
     {
         { Name: null } => "would list who has a login",
-        { Key.IsWanted: true } => $"would create or update the role, user, stored password and API key of {request.Name}",
-        { Key.IsWanted: false } =>
+        { KeySetting.IsWanted: true } => $"would create or update the role, user, stored password and API key of {request.Name}",
+        { KeySetting.IsWanted: false } =>
             $"would create or update the role and user of {request.Name}, and invalidate its API key because --login-key is false",
         { Permissions: { } permissions } =>
             $"would create or update the role and user of {request.Name}, with --application-rights {ApplicationRole.ToText(permissions)}",
@@ -70,7 +70,7 @@ internal abstract record LoginCommand : Command
         var all = await accounts.ListAsync(run.Cancellation);
 
         var existing = all.FirstOrDefault(account => account.Name == Request.Name);
-        if (existing is null || existing.IsDisabled || existing.Target != $"{Request.Kind}") return false;
+        if (existing is null || existing.IsDisabled || existing.BuildTarget != $"{Request.Kind}") return false;
         return !existing.Declared || Request.Action == LoginAction.Rotate;
     }
 
@@ -167,16 +167,16 @@ internal abstract record LoginCommand : Command
     private void RequireManagedByThisCommand(Account existing, Account wanted)
     {
         var name = existing.Name;
-        var changesDeclaration = Request.Indices.Count > 0 || Request.Permissions is not null || Request.Key is not null;
+        var changesDeclaration = Request.Indices.Count > 0 || Request.Permissions is not null || Request.KeySetting is not null;
         if (existing.Declared && (Request.Action == LoginAction.Remove || changesDeclaration))
             throw new StageException(
                 $"{name} is declared in cluster/users.yml. "
                     + "This command cannot remove that login or change its settings.",
                 $"change it there, then run {Advice.Deploy}");
 
-        if (existing.Target == wanted.Target) return;
+        if (existing.BuildTarget == wanted.BuildTarget) return;
 
-        var owner = existing.Target switch
+        var owner = existing.BuildTarget switch
         {
             nameof(AccountKind.Application) => "an application",
             nameof(AccountKind.Shipper) => "a shipper",
@@ -185,7 +185,7 @@ internal abstract record LoginCommand : Command
         };
         throw new StageException(
             $"A login named {name} exists already. It belongs to {owner}, so the {Name} command cannot use or change it.",
-            $"choose another name, or list the existing logins with {Advice.To(existing.Target)}");
+            $"choose another name, or list the existing logins with {Advice.To(existing.BuildTarget)}");
     }
 
     private async Task<StageOutcome> CreateAsync(
@@ -196,16 +196,16 @@ internal abstract record LoginCommand : Command
 
         var keepsPermissions = existing is not null && (existing.Declared || indices.Length == 0);
         var account = keepsPermissions ? existing! : await accounts.WithCurrentPermissionsAsync(wanted, cancellation);
-        var changed = await accounts.EnsureAsync(account with { KeySetting = Request.Key }, cancellation);
+        var changed = await accounts.EnsureAsync(account with { KeySetting = Request.KeySetting }, cancellation);
 
         var summary = keepsPermissions ? $"{wanted.Name} has a login" : $"{wanted.Name} may {PermissionVerb} {indices}";
         var connectCommand = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
         var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : connectCommand.With("--connect-as", wanted.Name);
         var outcome = Outcome(changed, summary).Advising(next);
 
-        var changesLifetime = Request.Key is { IsWanted: true }
+        var changesLifetime = Request.KeySetting is { IsWanted: true }
             && existing?.KeySetting is { IsWanted: true }
-            && Request.Key != existing.KeySetting;
+            && Request.KeySetting != existing.KeySetting;
         if (changesLifetime)
         {
             var rotate = Request.AdviceTo(LoginAction.Rotate);

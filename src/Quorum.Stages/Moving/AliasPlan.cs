@@ -42,7 +42,7 @@ internal sealed class AliasPlan
     {
         var names = oldIndices.Select(index => index.Name).ToHashSet();
         var localIndices = _plan.Target.Aliases.GetValueOrDefault(alias, []).ToHashSet();
-        if (_plan.Request.Excludes(alias))
+        if (_plan.Request.ExcludesAlias(alias))
         {
             Limitations.Add($"the alias {alias} is excluded from the move");
             return;

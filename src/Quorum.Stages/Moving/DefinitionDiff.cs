@@ -31,13 +31,13 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     /// <summary>The reduced replica count if this cluster has too few nodes for the original's replicas; otherwise null.</summary>
     public int? ReducedReplicas { get; init; }
 
-    public bool HasOtherMappings => !JsonNode.DeepEquals(Copy.Definition.Mappings, Original.Definition.Mappings);
+    public bool MappingsDiffer => !JsonNode.DeepEquals(Copy.Definition.Mappings, Original.Definition.Mappings);
 
     /// <summary>
     /// True if the copy differs from its original in a way that only another restore can fix. Elasticsearch has no API to remove a mapped
     /// field or to set an index's rollover time.
     /// </summary>
-    public bool NeedsRestore => HasOtherMappings || Copy.Definition[RolledOverSetting] != Original.Definition[RolledOverSetting];
+    public bool NeedsRestore => MappingsDiffer || Copy.Definition[RolledOverSetting] != Original.Definition[RolledOverSetting];
 
     /// <summary>
     /// The settings to update on the copied index. A null value removes a setting. The lifecycle policy is not copied here, because it is

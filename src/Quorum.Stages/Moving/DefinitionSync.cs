@@ -42,7 +42,7 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
     public async Task<List<Obstacle>> SyncMappingsAsync(IEnumerable<DefinitionDiff> diffs)
     {
         var refused = new List<Obstacle>();
-        foreach (var diff in diffs.Where(diff => diff.HasOtherMappings))
+        foreach (var diff in diffs.Where(diff => diff.MappingsDiffer))
         {
             var path = $"/{Uri.EscapeDataString(diff.Copy.Name)}/_mapping";
             if (await RefusalOfAsync(client.PutOrDeleteDefinitionAsync(path, diff.MappingsUpdate(), cancellation)) is { } refusal)
@@ -50,7 +50,7 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
                     diff.Copy.Name,
                     $"its mappings have changed on the old cluster since the snapshot, "
                         + $"and this cluster cannot apply the change without a newer snapshot: {refusal}",
-                    MoveVerification.NewSnapshot));
+                    MoveVerification.NewSnapshotRemedy));
         }
 
         return refused;

@@ -34,7 +34,7 @@ internal sealed class FinalComparison(
         [
             .. copies.Select(DifferenceOf).OfType<Obstacle>(),
             .. created.Select(index =>
-                new Obstacle(index, "it was created on the old cluster during this run", MoveVerification.NewSnapshot)),
+                new Obstacle(index, "it was created on the old cluster during this run", MoveVerification.NewSnapshotRemedy)),
         ];
 
         Obstacle? DifferenceOf(IndexSettings copy) =>
@@ -42,10 +42,10 @@ internal sealed class FinalComparison(
             ?? MoveVerification.CompareWithSnapshot(copy.Name, [.. origins[copy.Name]], plan.Snapshot.Snapshot, plan.DetailOf(copy.Name));
     }
 
-    public async Task<List<string>> LinesAsync()
+    public async Task<List<string>> ReportLinesAsync()
     {
         var oldClusterText = plan.OldCluster is null ? "" : "; each shard's document count and last write match the old cluster";
-        var pending = plan.Pending;
+        var pending = plan.IndicesToRestore;
         var lines = new List<string>();
         foreach (var index in pending)
         {

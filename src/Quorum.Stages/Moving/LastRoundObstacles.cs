@@ -20,7 +20,9 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         // An index that was created after the snapshot blocks only the final MoveIn run. Earlier runs can ignore the index, because the
         // next snapshot will include it.
         var notInSnapshot = originals.Except(plan.Indices);
-        notInSnapshot = plan.Request.IsLast ? notInSnapshot.Union(plan.NewerThanSnapshot) : notInSnapshot.Except(plan.NewerThanSnapshot);
+        notInSnapshot = plan.Request.IsFinalRound
+            ? notInSnapshot.Union(plan.NewerThanSnapshot)
+            : notInSnapshot.Except(plan.NewerThanSnapshot);
 
         List<Obstacle> obstacles =
         [
@@ -60,7 +62,7 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     private IEnumerable<Obstacle> FindMismatches()
     {
         var copies = plan.Indices.Except(plan.NewerThanSnapshot).Where(plan.IsRestored).Select(index => plan.Target.Indices[index]);
-        return copies.Where(copy => !copy.IsClosed && (plan.Request.IsLast || old.OriginalOf(copy) is null))
+        return copies.Where(copy => !copy.IsClosed && (plan.Request.IsFinalRound || old.OriginalOf(copy) is null))
             .Select(copy => MoveVerification.CompareWithOld(copy, plan.Primaries, old))
             .OfType<Obstacle>();
     }

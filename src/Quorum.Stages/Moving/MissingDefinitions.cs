@@ -30,7 +30,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     public async Task CompareAsync(OldCluster old)
     {
         Definition[] missing = [.. await MissingScriptsAsync(old), .. await MissingSynonymSetsAsync(old)];
-        foreach (var definition in missing.Where(CanBeWritten))
+        foreach (var definition in missing.Where(CanBeExported))
         {
             var id = definition.Id;
             artifacts.WriteText($"{Folder}/{id.Kind.Folder}/{id.Name}.json", $"{definition.Body.ToJsonString(JsonFormats.Readable)}\n");
@@ -138,7 +138,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         ? $"copy artifacts/{Folder}/{id.Kind.Folder} into {ClusterFolder.Name}/"
         : $"add the missing definitions to {ClusterFolder.Name}/{id.Kind.Folder}";
 
-    private static bool CanBeWritten(Definition definition)
+    private static bool CanBeExported(Definition definition)
     {
         const int maxNameLength = 200;
         var name = definition.Id.Name;

@@ -12,7 +12,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
 {
     private const string Name = "MoveIn";
 
-    private bool Deletes => request.GiveUp == UnfinishedMove.Delete;
+    private bool Deletes => request.AbandonAction == UnfinishedMove.Delete;
 
     public async Task<StageOutcome> PreviewAsync() =>
         StageOutcome.Planned(

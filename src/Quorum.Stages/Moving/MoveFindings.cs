@@ -33,15 +33,16 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
             if (await compatibility.CheckImageAsync(original) is { } missing) obstacles.Add(missing);
         }
 
-        var ofFilters = (await compatibility.CheckAliasFiltersAsync(originals)).Where(obstacle => !plan.Request.Excludes(obstacle.Index));
+        var aliasFilterObstacles = (await compatibility.CheckAliasFiltersAsync(originals))
+            .Where(obstacle => !plan.Request.ExcludesAlias(obstacle.Index));
         return new([.. obstacles, .. definitions.Obstacles])
         {
-            LastRoundProblems = [.. new LastRoundObstacles(plan, old).Find(), .. ofFilters],
+            LastRoundProblems = [.. new LastRoundObstacles(plan, old).Find(), .. aliasFilterObstacles],
             Limitations = [.. PlanText.Limitations(plan, old, unknownSettings), .. definitions.Warnings],
             UnknownSettings = unknownSettings,
         };
 
         bool HasSameDefinitionHere(string index) =>
-            plan.DiffOf(index) is { HasOtherMappings: false } diff && diff.Settings.All(setting => unknownSettings.Contains(setting.Key));
+            plan.DiffOf(index) is { MappingsDiffer: false } diff && diff.Settings.All(setting => unknownSettings.Contains(setting.Key));
     }
 }

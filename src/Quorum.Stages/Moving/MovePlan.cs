@@ -37,7 +37,7 @@ internal sealed record MovePlan(
         [.. Request.NamesIn(Snapshot).Except(Snapshot.Indices).Except(Snapshot.Failures.Select(failure => failure.Index))];
 
     /// <summary>The indices that this MoveIn run must restore.</summary>
-    public List<string> Pending => Indices.FindAll(index => !IsUpToDate(index));
+    public List<string> IndicesToRestore => Indices.FindAll(index => !IsUpToDate(index));
 
     /// <summary>The indices that earlier MoveIn runs have restored.</summary>
     public List<string> Copies => [.. Target.Indices.Keys.Where(index => Request.Selects(index) && MarkOf(index) is not null)];
@@ -50,7 +50,7 @@ internal sealed record MovePlan(
     public List<string> DeletedAtSource =>
     [
         .. Copies.Where(index => OldCluster is not null && OldCluster.LacksIndex(index) && IndicesInAnySnapshot.Contains(index))
-            .Except(Request.IsLast ? [] : Snapshot.Indices),
+            .Except(Request.IsFinalRound ? [] : Snapshot.Indices),
     ];
 
     /// <summary>The selected open indices of the old cluster, whether or not the snapshot contains them.</summary>
@@ -90,7 +90,7 @@ internal sealed record MovePlan(
     /// was first copied, and still is. A write block added later is ignored, because its purpose may only be to stop writes for the
     /// cutover.
     /// </summary>
-    public bool StaysReadOnly(string index) => IsOriginalReadOnly(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
+    public bool StaysReadOnly(string index) => IsOriginalReadOnly(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsFinalRound);
 
     public bool IsOriginalReadOnly(string index) => OldCluster?.Indices.GetValueOrDefault(index)?.Settings is { } original
         && (original.IsOn(MoveMark.BlockSetting) || original.IsOn("index.blocks.read_only"));
@@ -117,7 +117,7 @@ internal sealed record MovePlan(
     /// </summary>
     private bool IsUpToDate(string index)
     {
-        if (!Request.IsLast && IsRestored(index)) return true;
+        if (!Request.IsFinalRound && IsRestored(index)) return true;
         if (DiffOf(index) is not { NeedsRestore: false }) return false;
 
         return IsRestored(index) || HasTheSameDocuments(index);
@@ -143,7 +143,9 @@ internal sealed record MovePlan(
         var millisAfterStart = created - Snapshot.StartTimeInMillis;
         if (millisAfterStart <= 0) return false;
 
-        var isVerifiedLater = millisAfterStart <= SnapshotClockLagMillis && Request.IsLast && Snapshot.Indices.Contains(original.Name);
+        var isVerifiedLater = millisAfterStart <= SnapshotClockLagMillis
+            && Request.IsFinalRound
+            && Snapshot.Indices.Contains(original.Name);
         return !isVerifiedLater;
     }
 }

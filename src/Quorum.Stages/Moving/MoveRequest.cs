@@ -12,25 +12,32 @@ namespace Quorum.Moving;
 /// <param name="Snapshot">Null selects the newest snapshot that contains any of the indices.</param>
 /// <param name="OldCluster">The old cluster's address, or null if the old cluster should not be queried.</param>
 internal sealed record MoveRequest(
-    string From, string[] Indices, string[] Except, string? Snapshot, Uri? OldCluster, bool IsLast)
+    string From, string[] Indices, string[] Except, string? Snapshot, Uri? OldCluster, bool IsFinalRound)
 {
     /// <summary>The value of <c>--move-give-up</c>: "delete" or "keep" the copied indices. Null if the option is not set.</summary>
-    public string? GiveUp { get; private init; }
+    public string? AbandonAction { get; private init; }
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     public static MoveRequest Read(
-        string? from, string? indices, string? except, string? snapshot, string? oldCluster, bool isLast, string? giveUp = null)
+        string? from,
+        string? indices,
+        string? except,
+        string? snapshot,
+        string? oldCluster,
+        bool isFinalRound,
+        string? abandonAction = null)
     {
         var problems = new List<InputProblem>();
-        var needsSource = from is not null || giveUp is null;
+        var needsSource = from is not null || abandonAction is null;
         if (needsSource && SnapshotLocation.Parse(from ?? "") is null)
             problems.Add(new("MoveFrom", from ?? "", $"expected {SnapshotLocation.ExpectedFormat}"));
-        if (giveUp is not (null or UnfinishedMove.Delete or UnfinishedMove.Keep))
+        if (abandonAction is not (null or UnfinishedMove.Delete or UnfinishedMove.Keep))
             problems.Add(new(
                 "MoveGiveUp",
-                giveUp,
+                abandonAction,
                 $"expected {UnfinishedMove.Delete} or {UnfinishedMove.Keep}, to choose what happens to the copied indices"));
-        if (giveUp is not null && isLast) problems.Add(new("MoveLast", "true", "this option cannot be combined with --move-give-up"));
+        if (abandonAction is not null && isFinalRound)
+            problems.Add(new("MoveLast", "true", "this option cannot be combined with --move-give-up"));
 
         var included = ParsePatterns("MoveIndices", indices ?? "*");
         var excluded = ParsePatterns("MoveExcept", except);
@@ -47,7 +54,7 @@ internal sealed record MoveRequest(
 
         // The final MoveIn run needs the snapshot's name, or the old cluster's address to verify the data. Taking the newest snapshot
         // unchecked could lose writes: if the final snapshot is still in progress, this cluster sees only older snapshots.
-        if (isLast && giveUp is null && snapshot is null && oldCluster is null)
+        if (isFinalRound && abandonAction is null && snapshot is null && oldCluster is null)
             problems.Add(new(
                 "MoveLast",
                 "true",
@@ -55,7 +62,7 @@ internal sealed record MoveRequest(
                     + "or set --move-snapshot to a snapshot taken after writes to the old cluster stopped"));
 
         if (problems.Count > 0) throw new InputException(problems);
-        return new(from ?? "", included, excluded, snapshot, address, isLast) { GiveUp = giveUp };
+        return new(from ?? "", included, excluded, snapshot, address, isFinalRound) { AbandonAction = abandonAction };
 
         string[] ParsePatterns(string parameter, string? optionValue)
         {
@@ -84,7 +91,7 @@ internal sealed record MoveRequest(
     /// <summary>
     /// Returns whether <c>--move-except</c> lists the alias by its exact name. Wildcards in that option apply only to indices.
     /// </summary>
-    public bool Excludes(string alias) => Except.Contains(alias, StringComparer.OrdinalIgnoreCase);
+    public bool ExcludesAlias(string alias) => Except.Contains(alias, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the selected indices and data streams, including any that the snapshot failed to save.</summary>
     public List<string> NamesIn(SnapshotContent snapshot)

@@ -37,7 +37,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     public async Task<StageOutcome> PreviewAsync()
     {
         var (plan, _) = await PlanAsync(isPreview: true);
-        var pending = plan.Pending is [] ? "no new documents" : RestoreSelection.Listed(plan.Pending);
+        var pending = plan.IndicesToRestore is [] ? "no new documents" : RestoreSelection.Listed(plan.IndicesToRestore);
         var summary = $"would restore {pending} from snapshot {plan.Snapshot.Snapshot}";
         return StageOutcome.Planned(Name, summary).With([.. _warnings]);
     }
@@ -59,13 +59,13 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await RequireNoObstaclesAsync(
             plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
 
-        var origins = await client.RestoredShardsAsync(plan.Pending, run.Cancellation);
+        var origins = await client.RestoredShardsAsync(plan.IndicesToRestore, run.Cancellation);
         var diffs = await ReadDiffsAsync(plan);
         var resyncedIndices = await Sync.SyncSettingsAsync(diffs, findings.UnknownSettings);
         var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
         await WarnOfCopiesAsync(plan, copies, findings);
 
-        var outcome = request.IsLast
+        var outcome = request.IsFinalRound
             ? await FinishMoveAsync(plan, copies, origins, diffs)
             : await FinishRoundAsync(plan, origins, resyncedIndices);
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
@@ -89,7 +89,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         run.Progress.Report(new("plan", "reading", Detail: request.From));
         var plan = await new MoveReader(client, source, request, run.Cancellation).ReadAsync(old);
         var findings = await MoveFindings.ReadAsync(plan, client, old, run.Context.Artifacts, run.Cancellation);
-        List<Obstacle> obstacles = isPreview || request.IsLast
+        List<Obstacle> obstacles = isPreview || request.IsFinalRound
             ? [.. findings.Obstacles, .. findings.LastRoundProblems]
             : findings.Obstacles;
         foreach (var line in PlanText.Lines(plan, obstacles)) run.Output.Say(line);
@@ -97,7 +97,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (obstacles.Count > 0)
         {
             foreach (var limitation in findings.Limitations) run.Output.Say($"  note    {limitation}");
-            var stopsThisRound = request.IsLast || findings.Obstacles.Count > 0;
+            var stopsThisRound = request.IsFinalRound || findings.Obstacles.Count > 0;
             var headline = stopsThisRound
                 ? "Nothing was restored, because the following cannot be moved:"
                 : "These problems would stop the last round (--move-last) of the move:";
@@ -124,7 +124,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         if (old is null) return [];
 
-        var restored = await client.DescribeIndicesAsync(plan.Pending, run.Cancellation);
+        var restored = await client.DescribeIndicesAsync(plan.IndicesToRestore, run.Cancellation);
         var currentPlan = plan with { LocalIndices = restored.UnionBy(plan.LocalIndices, index => index.Key).ToDictionary() };
         return [.. plan.Indices.Select(currentPlan.DiffOf).OfType<DefinitionDiff>()];
     }
@@ -156,7 +156,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await MovedIndices.RecordRestoredAsync(plan.Snapshot);
         await AwaitReplicasAsync(plan);
 
-        var pending = plan.Pending;
+        var pending = plan.IndicesToRestore;
         var size = RestoreSite.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
         var copiedText = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
         var outcome = pending.Count + resyncedIndices.Count + plan.DeletedAtSource.Count == 0
@@ -181,7 +181,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         var comparison = new FinalComparison(client, plan, origins, run.Cancellation);
         await RequireNoObstaclesAsync(plan, await comparison.DifferencesAsync(copies, old), failureHeadline);
-        foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
+        foreach (var line in await comparison.ReportLinesAsync()) run.Output.Say(line);
         if (old is null)
             Warn($"the old cluster was not compared with the moved indices, because --move-old-cluster is not set; "
                 + $"writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");

@@ -11,7 +11,7 @@ namespace Quorum.Moving;
 /// </summary>
 internal static class MoveVerification
 {
-    public static Remedy NewSnapshot =>
+    public static Remedy NewSnapshotRemedy =>
         "stop all writers of the old cluster, take a new snapshot there, and repeat MoveIn --move-last with that snapshot";
 
     /// <summary>
@@ -50,7 +50,7 @@ internal static class MoveVerification
                 index,
                 "the old cluster lacks it, or has a different index of that name: "
                     + "it was deleted or recreated after the snapshot, or --move-old-cluster points to the wrong cluster",
-                $"check the old cluster's address; if the address is correct, {NewSnapshot}");
+                $"check the old cluster's address; if the address is correct, {NewSnapshotRemedy}");
 
         foreach (var (copied, original) in primaries[index].Zip(old.Primaries[index]))
         {
@@ -63,9 +63,12 @@ internal static class MoveVerification
                 return new(
                     index,
                     $"shard {copied.Shard} has had {WriteCountText(copied)} here, but {WriteCountText(original)} on the old cluster",
-                    NewSnapshot);
+                    NewSnapshotRemedy);
             if (original.Documents != copied.Documents)
-                return new(index, $"shard {copied.Shard} has a different number of documents here than on the old cluster", NewSnapshot);
+                return new(
+                    index,
+                    $"shard {copied.Shard} has a different number of documents here than on the old cluster",
+                    NewSnapshotRemedy);
         }
 
         return null;

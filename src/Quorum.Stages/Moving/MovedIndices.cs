@@ -48,7 +48,7 @@ internal sealed class MovedIndices(
     /// <returns>The cause and the suggested fix for each index that could not be restored.</returns>
     public async Task<List<Obstacle>> RestoreAsync(MovePlan plan, IProgress<StageProgress> progress)
     {
-        var pending = plan.Pending;
+        var pending = plan.IndicesToRestore;
         if (pending.Count == 0) return [];
 
         var copies = pending.FindAll(index => plan.MarkOf(index) is not null);
@@ -130,10 +130,10 @@ internal sealed class MovedIndices(
     /// </summary>
     private async Task<List<Obstacle>> StartRestoreAsync(MovePlan plan, string[] names)
     {
-        var restoresPolicies = request.IsLast && plan.OldCluster is null;
+        var restoresPolicies = request.IsFinalRound && plan.OldCluster is null;
         var restoreRequest = new RestoreOrder(names)
         {
-            IncludesAliases = request.IsLast && plan.RestoresAliases,
+            IncludesAliases = request.IsFinalRound && plan.RestoresAliases,
             IgnoredSettings = restoresPolicies ? NeverRestoredSettings : [.. NeverRestoredSettings, DefinitionDiff.PolicySetting],
         };
         var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, restoreRequest.IncludesAliases)

@@ -38,7 +38,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         var error = await TemplateErrorAsync(TemplateOf(index));
         var isMissing = error is not null
             && MissingFeaturePhrases.Any(phrase => FileSystemName.MatchesSimpleExpression($"*{phrase}*", error));
-        return isMissing ? new(index.Name, $"this cluster's nodes lack something that it needs: {error}", Obstacle.AddToImage) : null;
+        return isMissing ? new(index.Name, $"this cluster's nodes lack something that it needs: {error}", Obstacle.AddToImageRemedy) : null;
     }
 
     /// <summary>Finds the aliases whose filter this cluster's Elasticsearch version cannot parse.</summary>

@@ -6,9 +6,9 @@ namespace Quorum.Moving;
 /// <summary>Why an index or alias cannot be moved, and what to do about it.</summary>
 internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Problem(What, Remedy)
 {
-    public static Remedy Reindex => "reindex it into a new index on the old cluster, and take a new snapshot";
+    public static Remedy ReindexRemedy => "reindex it into a new index on the old cluster, and take a new snapshot";
 
-    public static Remedy AddToImage =>
+    public static Remedy AddToImageRemedy =>
         $"if the index needs a plugin or a word list, add that to the image and run {Advice.Deploy}; "
             + $"otherwise change the index on the old cluster";
 
@@ -33,8 +33,8 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
         {
             if (ErrorContains("filters [", "tier")) return AddNodesRemedy;
             if (ErrorContains("watermark")) return AddCapacityRemedy;
-            if (ErrorContains("analyz", "filter", "tokenizer", "_path", "mapp", "handler for type", "codec")) return AddToImage;
-            if (ErrorContains("upgraded", "compatib", "archive")) return Reindex;
+            if (ErrorContains("analyz", "filter", "tokenizer", "_path", "mapp", "handler for type", "codec")) return AddToImageRemedy;
+            if (ErrorContains("upgraded", "compatib", "archive")) return ReindexRemedy;
             return $"fix the reported cause; for more details, run {Advice.Logs}";
         }
 

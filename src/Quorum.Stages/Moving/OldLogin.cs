@@ -10,19 +10,21 @@ namespace Quorum.Moving;
 /// </summary>
 internal static class OldLogin
 {
-    public const string User = "OLD_CLUSTER_USER";
-    public const string Password = "OLD_CLUSTER_PASSWORD";
-    public const string ApiKey = "OLD_CLUSTER_API_KEY";
+    public const string UserVariable = "OLD_CLUSTER_USER";
+    public const string PasswordVariable = "OLD_CLUSTER_PASSWORD";
+    public const string ApiKeyVariable = "OLD_CLUSTER_API_KEY";
     public const string CaFileVariable = "OLD_CLUSTER_CA_FILE";
 
-    public const string Hint = $"put the login in the environment variables {User} and {Password}, or {ApiKey}";
+    public const string Hint = $"put the login in the environment variables {UserVariable} and {PasswordVariable}, or {ApiKeyVariable}";
 
     /// <exception cref="StageException">The CA cannot be read.</exception>
     public static HttpClient Connect(Func<string, string?> getVariable)
     {
-        var key = ReadVariable(ApiKey);
-        var password = ReadVariable(Password);
-        var credentials = key is null && password is not null ? new ClusterCredentials(ReadVariable(User) ?? "elastic", password) : null;
+        var key = ReadVariable(ApiKeyVariable);
+        var password = ReadVariable(PasswordVariable);
+        var credentials = key is null && password is not null
+            ? new ClusterCredentials(ReadVariable(UserVariable) ?? "elastic", password)
+            : null;
 
         var http = new HttpClient(HandlerFor(ReadVariable(CaFileVariable), credentials));
         if (key is null) return http;

@@ -15,7 +15,7 @@ internal static class PlanText
         yield return $"Snapshot {snapshot.Snapshot}, taken {Durations.Day(snapshot.Started)} by Elasticsearch {snapshot.Version}";
 
         var blockedIndices = obstacles.Select(obstacle => obstacle.Index).ToList();
-        var pending = plan.Pending;
+        var pending = plan.IndicesToRestore;
         foreach (var index in pending.Except(blockedIndices))
         {
             var detail = plan.DetailOf(index);

@@ -29,7 +29,7 @@ internal sealed class RoundObstacles(MovePlan plan)
             .. FindExistingVariants(),
         ];
 
-        var restorable = plan.Pending.Except(obstacles.Select(obstacle => obstacle.Index)).ToList();
+        var restorable = plan.IndicesToRestore.Except(obstacles.Select(obstacle => obstacle.Index)).ToList();
         return [.. obstacles, .. DiskShortages(restorable)];
     }
 
@@ -100,9 +100,11 @@ internal sealed class RoundObstacles(MovePlan plan)
         var major = id / VersionIdsPerMajor;
         if (hasVersion && major < Target.Oldest.Major - 1)
             yield return new(
-                old.Name, $"it was created by Elasticsearch {major}, which is too old for {Target.Oldest} to restore", Obstacle.Reindex);
+                old.Name,
+                $"it was created by Elasticsearch {major}, which is too old for {Target.Oldest} to restore",
+                Obstacle.ReindexRemedy);
         if (old.IsMounted)
-            yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.Reindex);
+            yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.ReindexRemedy);
 
         foreach (var filter in Target.UnsatisfiableFilters(old).Except([IlmSettings.ShrinkNodeFilter]))
             yield return new(old.Name, $"no node matches {filter}: {old[filter]}", Obstacle.AddNodesRemedy);

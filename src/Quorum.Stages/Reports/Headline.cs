@@ -20,9 +20,9 @@ internal sealed partial class Headline(RunReport report)
             stage.Stage != "LocalUp" || stage.Result == StageResult.Failed || report.Stages.Count == 1),
     ];
 
-    public string Text => $"{Cluster}: {(report.Succeeded ? SuccessText() : FailureText())}";
+    public string Text => $"{ClusterLabel}: {(report.Succeeded ? SuccessText() : FailureText())}";
 
-    private string Cluster => NamesDeployedCommit ? $"{report.ClusterName} at {_subject.DeployedCommit}" : report.ClusterName;
+    private string ClusterLabel => NamesDeployedCommit ? $"{report.ClusterName} at {_subject.DeployedCommit}" : report.ClusterName;
 
     /// <summary>
     /// True if the headline shows the deployed commit instead of the checkout's commit. This applies to read-only commands, whose result

@@ -57,11 +57,13 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
 
         var shards = Words.List(plan.Damaged.Select(index => $"{index}"));
         var indicesToBlock = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
-        var stopped = indicesToBlock is [] ? "" : $", and the clients that write to {RestoreSelection.Listed(indicesToBlock)} are stopped";
+        var stoppedClientsClause = indicesToBlock is []
+            ? ""
+            : $", and the clients that write to {RestoreSelection.Listed(indicesToBlock)} are stopped";
         throw new StageException(
             $"Nothing was changed: restoring the lost shards {shards} needs your confirmation. "
                 + "It would permanently discard everything written to those shards after the snapshot.",
-            $"if no slot or volume that held those shards can be brought back{stopped}, "
+            $"if no slot or volume that held those shards can be brought back{stoppedClientsClause}, "
                 + $"confirm the restore: {session.Run.Settings.Consent.CommandWithConfirm}");
     }
 

@@ -209,9 +209,9 @@ internal sealed record RestoreDataCommand(
         bool isRealRun,
         Func<RestoreSession, InPlaceRestore, RestorePlans?, Task<StageOutcome>> action)
     {
-        if (Request.Before > run.Context.Clock.Now)
+        if (Request.FinishedBefore > run.Context.Clock.Now)
             throw new StageException(
-                $"Nothing was changed: the time in --restore-before, {Durations.Day(Request.Before.Value)}, lies in the future.",
+                $"Nothing was changed: the time in --restore-before, {Durations.Day(Request.FinishedBefore.Value)}, lies in the future.",
                 "check the time zone in --restore-before, or omit the option to use the newest snapshot");
 
         RestoreSession? session = null;

@@ -63,9 +63,10 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 
         foreach (var uncompared in results.Where(result => !result.IsCompared))
         {
-            var other = Advice.To("RestoreDrill").With("--drill-index", "NAME");
+            var drillCommand = Advice.To("RestoreDrill").With("--drill-index", "NAME");
             outcome = outcome.Warn(
-                $"{uncompared.Index} could not be compared with its restored copy; choose an index that is not being written to: {other}");
+                $"{uncompared.Index} could not be compared with its restored copy; "
+                + $"choose an index that is not being written to: {drillCommand}");
         }
 
         var changed = results.Find(result => result.DiffersFrom is not null);

@@ -57,7 +57,7 @@ internal sealed record RestorePlans(
     private IEnumerable<string> LossLines()
     {
         var startTime = Durations.Day(First.Snapshot.Started);
-        if (First.Request.Before is { } time)
+        if (First.Request.FinishedBefore is { } time)
             yield return $"The restore uses the last snapshot that ended before {Durations.Day(time)}. "
                 + $"That snapshot started at {startTime}, so it may lack later writes.";
         if (First.Request is not { IsWholeCluster: true, From: not null }) yield break;

@@ -142,7 +142,7 @@ internal sealed class RestoreSession
         if (_catalogue is not null) return _catalogue;
 
         var all = await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
-        return _catalogue = _request.Before is { } time ? all.FinishedBefore(time) : all;
+        return _catalogue = _request.FinishedBefore is { } time ? all.FinishedBefore(time) : all;
     }
 
     public async Task CloseSourceAsync()
@@ -177,7 +177,7 @@ internal sealed class RestoreSession
     private string KeyOfFullRestore(WorkRecord work)
     {
         var request = RestoreRequest.Read(work.ValueOf("--restore-snapshot"), from: work.ValueOf("--restore-from"));
-        if (work.ValueOf("--restore-before") is { } time) request = request with { Before = TimeParser.Parse(time) };
+        if (work.ValueOf("--restore-before") is { } time) request = request with { FinishedBefore = TimeParser.Parse(time) };
         return $"{ClusterUuid} {request.Key}";
     }
 

@@ -98,7 +98,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
     {
         var site = cluster.Site;
-        var lockOwner = context.Lock.SharedLock;
+        var lockOwner = context.Lock.BorrowingOwner;
         var elasticsearch = site.Elasticsearch(connect);
 
         // Seed the polling jitter from the clock, so that tests with a simulated clock get the same jitter every time.
@@ -197,11 +197,11 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
     private static void ThrowIfOutOfTime(RollHistory history)
     {
-        if (RunDeadline.Current is not { } end) return;
+        if (RunDeadline.Current is not { } deadline) return;
 
         var outOfTime = history.OutOfTime;
-        end.HasProgressed |= history.HasChangedSlots || outOfTime is { HasProgressed: true };
-        if (outOfTime is not null) throw end.StopException(outOfTime.Text).AsFailure();
+        deadline.HasProgressed |= history.HasChangedSlots || outOfTime is { HasProgressed: true };
+        if (outOfTime is not null) throw deadline.StopException(outOfTime.Text).AsFailure();
     }
 
     /// <summary>

@@ -100,7 +100,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         var stage = context.CreateProvisionStage(PlanCheckOf(new(context)), leaving.CheckedSettingsAsync);
         if (await context.IsLocalCloudDownAsync(cancellation))
         {
-            stage = context.CreateProvisionStage(keep: leaving.OfflineSettingsAsync);
+            stage = context.CreateProvisionStage(adjustSettings: leaving.OfflineSettingsAsync);
             settings = settings with { Provision = settings.Provision with { Refresh = false } };
         }
 

@@ -7,7 +7,7 @@ namespace Quorum.Running;
 internal interface IOutput : IProgress<StageProgress>
 {
     /// <summary>The standard output as a Spectre.Console console, for a command that draws tables.</summary>
-    IAnsiConsole Screen { get; }
+    IAnsiConsole Stdout { get; }
 
     /// <summary>Whether the reader wants all details, as with <c>--verbosity verbose</c>.</summary>
     bool IsVerbose { get; }

@@ -39,7 +39,7 @@ internal sealed partial record KeystoreCommand(
     public override void Check()
     {
         // Never print the file name, because the user may have typed the secret itself instead.
-        (string Option, string? Value, string? Right)[] options =
+        (string Option, string? Value, string? Error)[] options =
         [
             (nameof(KeystoreSetting), KeystoreSetting, SettingError()),
             (nameof(KeystoreFile), KeystoreFile is null ? null : "(not shown)", FileError()),
@@ -47,8 +47,8 @@ internal sealed partial record KeystoreCommand(
             (nameof(KeystoreOf), KeystoreOf, (KeystoreOf ?? Kind.Name) == Kind.Name ? null : "expected elasticsearch or kibana"),
         ];
         var problems = from option in options
-                       where option.Right is not null
-                       select new InputProblem(option.Option, option.Value ?? "", option.Right);
+                       where option.Error is not null
+                       select new InputProblem(option.Option, option.Value ?? "", option.Error);
         if (problems.Any()) throw new InputException([.. problems]);
     }
 

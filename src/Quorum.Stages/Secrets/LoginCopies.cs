@@ -15,7 +15,7 @@ internal static class LoginCopies
     /// rotation is left out, because it has two passwords and Quorum cannot tell which is current.
     /// </summary>
     /// <param name="loginsBeingChanged">Logins to ignore, because an unfinished command is still changing their parameters.</param>
-    public static IEnumerable<(string Account, string Lost)> FindRecoverable(
+    public static IEnumerable<(string Account, string LostParameter)> FindRecoverable(
         SecretNames names, IReadOnlySet<string> existing, IReadOnlyList<string> loginsBeingChanged)
     {
         foreach (var account in Accounts(names, existing).Except(loginsBeingChanged))

@@ -49,7 +49,7 @@ internal sealed record LostParameters(
         [
             .. await LostUserParametersAsync(store, names, existing, cancellation),
             .. await LostRescuePasswordAsync(store, names, existing, cancellation),
-            .. LoginCopies.FindRecoverable(names, existing, loginsBeingChanged).Select(copy => copy.Lost),
+            .. LoginCopies.FindRecoverable(names, existing, loginsBeingChanged).Select(copy => copy.LostParameter),
         ];
         return new(names, region, [.. needed.Append(names.TlsState).Except(existing)], [.. lostLogins], containers, existing)
         {

@@ -73,7 +73,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     private KeyValuePair<string, string>[] DeployedFacts() => run.Results.Of<DeployedStatus>() switch
     {
         null => [],
-        { Rollback: { } rollback, Text: var text } => [new(DeployedStatus.FactLabel, text), new(StageOutcome.Warning, rollback)],
+        { RollbackMessage: { } rollback, Text: var text } => [new(DeployedStatus.FactLabel, text), new(StageOutcome.Warning, rollback)],
         var status => [new(DeployedStatus.FactLabel, status.Text)],
     };
 

@@ -54,7 +54,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
     }
 
     /// <returns>The plan, and either the stack that it is based on or the reason why the stack could not be read.</returns>
-    internal async Task<(DestroyPlan Plan, ResourceGraph? Stack, string? Unread)> PreviewAsync(
+    internal async Task<(DestroyPlan Plan, ResourceGraph? Stack, string? ReadError)> PreviewAsync(
         QuorumSettings settings, IReadOnlyCollection<string> dataToDelete, CancellationToken cancellation)
     {
         ClusterStack stack;

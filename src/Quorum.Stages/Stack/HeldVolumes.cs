@@ -17,13 +17,14 @@ internal sealed partial class HeldVolumes(StageContext context)
     private readonly SortedDictionary<string, string> _reasons = new(StringComparer.Ordinal);
 
     [GeneratedRegex(@"(?<slot>es-[a-z0-9-]+)-data: .*?(?<code>VolumeModification\w+Exceeded|IncorrectModificationState)")]
-    private static partial Regex Refusal { get; }
+    private static partial Regex RefusalPattern { get; }
 
     /// <summary>Remembers each volume that EBS refused to modify in a failed update. Returns true if any was not yet known.</summary>
     public bool TryAdd(StackException failure)
     {
         var previousCount = _reasons.Count;
-        foreach (Match refusal in Refusal.Matches(failure.Message)) _reasons[refusal.Groups["slot"].Value] = refusal.Groups["code"].Value;
+        foreach (Match refusal in RefusalPattern.Matches(failure.Message))
+            _reasons[refusal.Groups["slot"].Value] = refusal.Groups["code"].Value;
 
         return _reasons.Count > previousCount;
     }

@@ -69,9 +69,9 @@ public sealed class ProvisionStage(
 
         var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
         var localReport = await LocalReportAsync(settings, cancellation);
-        var outcome = StackMessages.Of(plan, outputs, settings.Profile, localReport, stack.Log.Adopted);
+        var outcome = StackMessages.OutcomeOf(plan, outputs, settings.Profile, localReport, stack.Log.AdoptedUrns);
         string[] warnings = [.. plan.Warnings, .. await ForeignRuleWarningsAsync(stack, cancellation)];
-        outcome = outcome.With([.. stack.Log.Planned]).Warn(warnings);
+        outcome = outcome.With([.. stack.Log.PlannedRows]).Warn(warnings);
         return new(outcome, localReport?.WithLocalAddresses(outputs) ?? outputs, plan.Changes);
     }
 
@@ -144,14 +144,15 @@ public sealed class ProvisionStage(
     /// Prepares an update that begins to ignore some tags, and therefore cannot refresh the state itself. The state must show what the
     /// account has, except for those tags: Pulumi would delete any of them that a create or a refresh has saved in a resource's outputs.
     /// </summary>
-    private static async Task<StackPlan> PlanWithoutForeignTagsAsync(ClusterStack stack, StackPlan first, CancellationToken cancellation)
+    private static async Task<StackPlan> PlanWithoutForeignTagsAsync(
+        ClusterStack stack, StackPlan earlierPlan, CancellationToken cancellation)
     {
         var refresh = new SavedRefresh(stack, cancellation);
         if (stack.Settings.Provision.Refresh) await refresh.RefreshAllAsync();
         else await refresh.ImportAndVerifyAsync(adopted: []);
 
         var plan = await stack.Engine.PreviewAsync(refresh: false, cancellation);
-        return plan with { Drifted = first.Drifted };
+        return plan with { Drifted = earlierPlan.Drifted };
     }
 
     private async Task<StackPlan> CheckGitHubProviderAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
@@ -282,7 +283,7 @@ public sealed class ProvisionStage(
         }
 
         var tags = SavedTags.ForeignKeys(stack.State.Graph, plan, stack.Settings.Infra);
-        if (tags.Count > 0) await stack.EditStateAsync(new() { ForgottenTags = tags }, cancellation);
+        if (tags.Count > 0) await stack.EditStateAsync(new() { TagsToForget = tags }, cancellation);
         return tags.Count > 0;
     }
 

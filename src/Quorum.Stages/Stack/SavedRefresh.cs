@@ -56,7 +56,7 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         {
             VerifiedImports = verified.ConvertAll(resource => resource.Urn),
             ToForget = foreign.ConvertAll(resource => resource.Urn),
-            ForgottenTags = [.. StackTags.KeysOf(refreshed).Except(note.OwnTags)],
+            TagsToForget = [.. StackTags.KeysOf(refreshed).Except(note.OwnTags)],
         };
         await stack.EditStateAsync(repair, cancellation);
 

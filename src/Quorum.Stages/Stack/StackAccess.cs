@@ -46,9 +46,10 @@ internal sealed record StackAccess(IClock Clock, HttpMessageHandler? Handler, Fu
     /// </summary>
     public bool SharesExport { get; init; }
 
-    public IStackEngine EngineOf(QuorumSettings settings, bool writes, IProgress<StageProgress> progress) => settings.Cloud == CloudKind.Aws
-        ? new PulumiEngine(settings, writes, progress, Clock)
-        : new EmbeddedEngine(settings, writes, EmbeddedAccountOf(settings), Clock);
+    public IStackEngine EngineOf(QuorumSettings settings, bool canWrite, IProgress<StageProgress> progress) =>
+        settings.Cloud == CloudKind.Aws
+            ? new PulumiEngine(settings, canWrite, progress, Clock)
+            : new EmbeddedEngine(settings, canWrite, EmbeddedAccountOf(settings), Clock);
 
     public EmbeddedAccount EmbeddedAccountOf(QuorumSettings settings) =>
         new(settings, Handler is null ? new LocalAccessKey(settings.LocalKeyFile).Client() : new(Handler, disposeHandler: false));

@@ -17,13 +17,13 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     private bool _isRestoringRevertedStack;
 
     /// <summary>The URNs of the existing resources that this run has imported into the stack.</summary>
-    public HashSet<string> Adopted { get; } = [];
+    public HashSet<string> AdoptedUrns { get; } = [];
 
     /// <summary>The resources that this run found to be missing from the account, by URN.</summary>
     public Dictionary<string, GraphResource> MissingResources { get; } = [];
 
     /// <summary>The planned changes as rows for the report, such as "resources to create" with the value "3 Volume".</summary>
-    public IEnumerable<KeyValuePair<string, string>> Planned =>
+    public IEnumerable<KeyValuePair<string, string>> PlannedRows =>
         _plannedRows.GroupBy(each => each.Name, each => each.Line, (name, lines) => KeyValuePair.Create(name, string.Join("; ", lines)));
 
     public void Report(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
@@ -32,7 +32,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 
     public void ReportAdopted(GraphResource resource)
     {
-        Adopted.Add(resource.Urn);
+        AdoptedUrns.Add(resource.Urn);
         Report(resource.Name, "adopted", resource.Id);
     }
 

@@ -16,15 +16,15 @@ internal static class StackMessages
     /// Builds ProvisionInfra's result: a summary line, and named values such as the number of slots. Do not rename those values, because
     /// users' scripts may read them.
     /// </summary>
-    /// <param name="local">The embedded AWS's report on its resources, or null for an AWS profile.</param>
+    /// <param name="embeddedReport">The embedded AWS's report on its resources, or null for an AWS profile.</param>
     /// <param name="adoptedUrns">The URNs of the resources that the run has imported into the stack.</param>
-    public static StageOutcome Of(
-        StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adoptedUrns)
+    public static StageOutcome OutcomeOf(
+        StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? embeddedReport, IReadOnlyCollection<string> adoptedUrns)
     {
-        var (summary, facts) = local is null
+        var (summary, facts) = embeddedReport is null
             ? ($"stack {stack}: {Describe(plan, PastTense)}",
                 [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.UnchangedCount}"), .. Counts(plan)])
-            : DescribeEmbedded(plan, outputs, local);
+            : DescribeEmbedded(plan, outputs, embeddedReport);
         if (adoptedUrns.Count > 0) summary += $"; adopted {Words.List(adoptedUrns.Select(urn => urn.Split("::")[^1]))}";
         return plan.IsEmpty && adoptedUrns.Count == 0
             ? StageOutcome.Unchanged(ProvisionStage.Name, summary, facts)
@@ -74,7 +74,7 @@ internal static class StackMessages
         select ($"{count.Key}".ToLowerInvariant(), $"{count.Value}");
 
     private static (string Summary, (string, string)[] Facts) DescribeEmbedded(
-        StackPlan plan, InfraOutputs outputs, EmbeddedAccount.Report local)
+        StackPlan plan, InfraOutputs outputs, EmbeddedAccount.Report embeddedReport)
     {
         var (added, changed, removed) = (Count(OperationType.Create), Count(OperationType.Update), Count(OperationType.Delete));
         changed += Count(OperationType.Replace);
@@ -82,7 +82,7 @@ internal static class StackMessages
         (string, string)[] facts =
         [
             ("resources", $"{resources}"), ("slots", $"{outputs.Slots.Count}"), ("added", $"{added}"), ("changed", $"{changed}"),
-            ("removed", $"{removed}"), ("kept on record only", $"{local.NoLocalMeaning.Sum(kind => kind.Count)}"),
+            ("removed", $"{removed}"), ("kept on record only", $"{embeddedReport.NoLocalMeaning.Sum(kind => kind.Count)}"),
         ];
 
         var summary = $"{resources} resources, {outputs.Slots.Count} slots in {outputs.Zones.Count()} zones";

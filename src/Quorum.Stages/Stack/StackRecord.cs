@@ -83,15 +83,15 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
     /// <summary>Returns true if a Pulumi lock is stale: the recorded command created it, and has since exited.</summary>
     /// <param name="holdsClusterLock">True if the current run holds Quorum's own lock on the cluster, which shows that every earlier holder
     /// has stopped.</param>
-    public bool HasAbandoned(StackLock held, bool holdsClusterLock)
+    public bool HasAbandoned(StackLock stackLock, bool holdsClusterLock)
     {
-        var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host)
-            && held.Since >= Runner.Since - LockTimePrecision
-            && held.Since <= Until;
+        var isOurs = (stackLock.User, stackLock.Host) == (Runner.User, Runner.Host)
+            && stackLock.Since >= Runner.Since - LockTimePrecision
+            && stackLock.Since <= Until;
         var isStopped = (HeldClusterLock && holdsClusterLock) || Processes.HasExited(Place, Runner.Pid);
 
         // Pulumi is a separate process, and keeps running if only the build is killed.
-        var isEngineAlive = Place == Processes.HostIdentity && held.Pid != Runner.Pid && Processes.IsAlive(held.Pid);
+        var isEngineAlive = Place == Processes.HostIdentity && stackLock.Pid != Runner.Pid && Processes.IsAlive(stackLock.Pid);
         return isOurs && isStopped && !isEngineAlive;
     }
 }

@@ -124,17 +124,18 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
     /// </summary>
     private async Task<bool> RestoreProtectionAsync(List<GraphResource> kept, CancellationToken cancellation)
     {
-        var isClosed = kept.Exists(resource => resource is { Type: AwsTypes.PublicAccessBlock, Name: $"{SnapshotBucket}-closed" });
-        if (!isClosed && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
+        var hasAccessBlock = kept.Exists(resource => resource is { Type: AwsTypes.PublicAccessBlock, Name: $"{SnapshotBucket}-closed" });
+        if (!hasAccessBlock && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
             await CallBucketAsync(bucket, "made private", "s3:PutBucketPublicAccessBlock", s3 => s3.BlockPublicAccessAsync(cancellation));
 
-        var exposed = kept
+        var unprotectedUrns = kept
             .Where(resource => resource is { Type: AwsTypes.Volume or AwsTypes.Bucket or AwsTypes.Key, Custom: true, Protect: false })
             .Select(resource => resource.Urn)
             .ToList();
-        if (exposed.Count == 0) return false;
+        if (unprotectedUrns.Count == 0) return false;
 
-        await stack.RunWriteCommandAsync(() => stack.Engine.EditStateAsync(new() { ToProtect = exposed }, cancellation), cancellation);
+        await stack.RunWriteCommandAsync(
+            () => stack.Engine.EditStateAsync(new() { ToProtect = unprotectedUrns }, cancellation), cancellation);
         return true;
     }
 

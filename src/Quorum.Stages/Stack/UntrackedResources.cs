@@ -35,19 +35,19 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
     /// <exception cref="StackException">A conflicting resource exists and cannot be adopted.</exception>
     public async Task<bool> AdoptFailedCreatesAsync(StackException failure)
     {
-        var uncertain = new List<GraphResource>();
-        foreach (var create in failure.FailedCreates.ExceptBy(stack.Log.Adopted, each => each.Urn))
+        var possiblyCreated = new List<GraphResource>();
+        foreach (var create in failure.FailedCreates.ExceptBy(stack.Log.AdoptedUrns, each => each.Urn))
         {
-            if (await MayExistAsync(create)) uncertain.Add(create);
+            if (await MayExistAsync(create)) possiblyCreated.Add(create);
         }
 
-        if (uncertain.Count + failure.FailedDeletes.Count == 0) return false;
+        if (possiblyCreated.Count + failure.FailedDeletes.Count == 0) return false;
 
         List<GraphResource> foreign;
         try
         {
-            await stack.SaveRepairNoteAsync(uncertain, failure.FailedDeletes, cancellation);
-            if (uncertain.Count == 0) return false;
+            await stack.SaveRepairNoteAsync(possiblyCreated, failure.FailedDeletes, cancellation);
+            if (possiblyCreated.Count == 0) return false;
 
             foreign = await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(await FindAdoptableAsync());
         }
@@ -56,7 +56,9 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
             throw new StackException($"{failure.Message}{Environment.NewLine}{adoptionFailure.Message}", adoptionFailure.Remedy, failure);
         }
 
-        return foreign.Count == 0 ? uncertain.Exists(each => stack.Log.Adopted.Contains(each.Urn)) : throw NameTakenError(foreign, failure);
+        return foreign.Count == 0
+            ? possiblyCreated.Exists(each => stack.Log.AdoptedUrns.Contains(each.Urn))
+            : throw NameTakenError(foreign, failure);
     }
 
     // If AWS does not respond, assume that the resource may exist. Otherwise the next run could create a duplicate.

@@ -51,7 +51,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
         if (!holdsLock) status = await WithUnfinishedCommandsAsync(status, cancellation);
 
-        var isRollUnfinished = status.UnderWay.Any(ProblemList.IsRolling);
+        var isRollUnfinished = status.UnderWay.Any(ProblemList.RollsSlots);
         var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished, EcsReadError = ecsReadError };
         var symptoms = await reader.ReadAsync(seen, expected, cancellation);
         symptoms = symptoms with

@@ -26,10 +26,10 @@ internal static class LostData
         var lost = symptoms.Unassigned.Where(index => index is { IsLost: true, IsSecurityIndex: false }).ToList();
         if (lost.Count == 0) return null;
 
-        var youngest = symptoms.Slots.FirstOrDefault(slot => slot.IsYoungest);
-        var emptyVolumeHint = youngest is null
+        var lastStarted = symptoms.Slots.FirstOrDefault(slot => slot.IsLastStarted);
+        var emptyVolumeHint = lastStarted is null
             ? ""
-            : $"; {youngest.Name} started last, so check first whether it came back with an empty volume";
+            : $"; {lastStarted.Name} started last, so check first whether it came back with an empty volume";
         var staleCopies = lost.SelectMany(index => index.StaleCopies).ToList();
         var copyText = staleCopies.Count == 0 ? "a copy" : $"a current copy ({Words.List(staleCopies, MaxShown)})";
 

@@ -36,7 +36,7 @@ internal static class ProblemList
         if (symptoms.IsBeingChanged) return ProblemsWhileLocked(problems, unfinishedCommands);
 
         // The interrupted command is known and will be reported by name, so remove the vaguer problem "a change is not finished".
-        if (unfinishedCommands.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
+        if (unfinishedCommands.Any(RollsSlots)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (unfinishedCommands.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
         var first = unfinishedCommands.FirstOrDefault(work => problems is [] || Fixes(work, problems[0], symptoms));
@@ -47,7 +47,7 @@ internal static class ProblemList
     }
 
     /// <summary>Returns true if the command starts stopped slots and clears the temporary settings of an interrupted roll.</summary>
-    public static bool IsRolling(WorkRecord work) => UnfinishedWorkRules.ProblemsFixedBy(work)
+    public static bool RollsSlots(WorkRecord work) => UnfinishedWorkRules.ProblemsFixedBy(work)
         is FixableProblems.StoppedSlots or FixableProblems.StoppedOrNewSlots or FixableProblems.AnySlots or FixableProblems.RotatedSlots
             or FixableProblems.WipedSlot;
 
@@ -107,7 +107,7 @@ internal static class ProblemList
         if (fixScope == FixableProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
             return problem.Slot == work.ValueOf("--slot-to-wipe");
 
-        if (!IsRolling(work) || problem.IsLasting || TransientProblems.Contains(name)) return false;
+        if (!RollsSlots(work) || problem.IsLasting || TransientProblems.Contains(name)) return false;
 
         // Finishing a roll fixes unassigned copies only if the interrupted roll is what blocks their allocation.
         if (name == "unassigned") return symptoms.UnfinishedChanges.Count > 0;

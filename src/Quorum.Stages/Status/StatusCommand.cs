@@ -159,11 +159,11 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         }
         else if (Watch)
         {
-            await StatusView.WatchAsync(run.Output.Screen, ReadAsync, WatchInterval, run.Context.Clock, run.Cancellation);
+            await StatusView.WatchAsync(run.Output.Stdout, ReadAsync, WatchInterval, run.Context.Clock, run.Cancellation);
         }
         else
         {
-            StatusView.Write(run.Output.Screen, await ReadAsync());
+            StatusView.Write(run.Output.Stdout, await ReadAsync());
         }
 
         async Task<ClusterStatus> ReadAsync()

@@ -94,7 +94,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return JoinFailure.Read(lines);
     }
 
-    private async Task<(string What, Remedy WayOut)?> ReadExpiredCertificatesAsync(EcsSnapshot ecs, CancellationToken cancellation)
+    private async Task<(string What, Remedy Remedy)?> ReadExpiredCertificatesAsync(EcsSnapshot ecs, CancellationToken cancellation)
     {
         var dates = await cluster.Certificates.ReadAsync(cancellation, ecs);
         return dates?.ExpiredDescription is { } what ? (what, CertificateExpiries.AdviceAfterExpiry(dates)) : null;
@@ -201,7 +201,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             .FirstOrDefault(group => group.Name == slot.Group && group.VolumeSize > 0);
         return baseSymptoms with
         {
-            IsYoungest = member == lastStarted,
+            IsLastStarted = member == lastStarted,
             IsDiskFull = holdsShards && disk is not null && DiskWatermark.Low(observation.Settings.Value).IsReachedOn(disk),
             UsesLocalFolder = member.IsOnAFolder,
             IsResizePending = disk?.DiskTotalBytes < MinGrownDiskFraction * volumeBytes,
@@ -320,7 +320,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         if (login is null) return [];
 
         var replacedCas = new ReplacedCas(login.CaPem);
-        var addresses = observation.Trusted.Where(node => node.Value.Any(replacedCas.Contains)).Select(node => node.Key);
+        var addresses = observation.TrustedSubjects.Where(node => node.Value.Any(replacedCas.Contains)).Select(node => node.Key);
         var names = addresses.Select(address => observation.Roots[address].Value?.Name ?? address);
         return [.. names.Order(StringComparer.Ordinal)];
     }

@@ -58,7 +58,7 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public string? ExpiringCertificates { get; init; }
 
     /// <summary>The certificates that have expired according to the dates in SSM, and the next step. Null if none has expired.</summary>
-    public (string What, Remedy WayOut)? ExpiredCertificates { get; init; }
+    public (string What, Remedy Remedy)? ExpiredCertificates { get; init; }
 
     /// <summary>The current step of a secret rotation, or null if no rotation is in progress.</summary>
     public RotationStep? Rotation { get; init; }
@@ -126,7 +126,7 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     public bool HasNeverJoined { get; init; }
 
     /// <summary>True for the data node that started last.</summary>
-    public bool IsYoungest { get; init; }
+    public bool IsLastStarted { get; init; }
 
     /// <summary>True if the slot's disk usage is above the low watermark.</summary>
     public bool IsDiskFull { get; init; }

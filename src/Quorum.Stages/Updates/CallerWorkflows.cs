@@ -28,7 +28,7 @@ internal sealed partial class CallerWorkflows
     /// Whether to add an <c>if:</c> condition to the GitHub Actions jobs that deploy production. With this condition, setting the
     /// repository variable PRODUCTION_BY_HAND to true skips those jobs unless the workflow was started manually.
     /// </summary>
-    public bool AddsGate { get; init; }
+    public bool AddsProductionGate { get; init; }
 
     /// <summary>The template version that the team's workflows were created from. If null, no template changes are merged.</summary>
     public TemplateLock? TemplateVersion { get; init; }
@@ -172,7 +172,7 @@ internal sealed partial class CallerWorkflows
             if (usesMatch.Success) calls.Add(new($"{name}", job, usesMatch));
         }
 
-        return [.. calls.OrderByDescending(call => call.Target.Index)];
+        return [.. calls.OrderByDescending(call => call.UsesMatch.Index)];
 
         List<Call> WarnUnreadable(long number)
         {
@@ -192,10 +192,10 @@ internal sealed partial class CallerWorkflows
         var targetRepository = repository == TemplateLock.RepositoryPlaceholder ? newTemplate.Repository : repository;
         var isSameRepository = newTemplate.Repository == TemplateLock.RepositoryPlaceholder
             || newTemplate.Repository.Equals(targetRepository, StringComparison.OrdinalIgnoreCase);
-        var namesCommit = commit == TemplateLock.CommitPlaceholder || FullHash().IsMatch(commit);
+        var isPinnedToCommit = commit == TemplateLock.CommitPlaceholder || FullHash().IsMatch(commit);
 
         // Do not change a reference to a branch, a tag or another repository, because the team chose it deliberately.
-        if (!isSameRepository || !namesCommit)
+        if (!isSameRepository || !isPinnedToCommit)
         {
             Warnings.Add($"the workflows still call {repository} at {commit}. "
                 + $"The installed Quorum packages expect {newTemplate.Repository} at commit {newTemplate.Commit}. "
@@ -204,7 +204,7 @@ internal sealed partial class CallerWorkflows
         }
 
         var uses = $"{targetRepository}/.github/workflows/{call.Workflow}.yml@{newTemplate.Commit}";
-        return text.Remove(call.Target.Index, call.Target.Length).Insert(call.Target.Index, uses);
+        return text.Remove(call.UsesMatch.Index, call.UsesMatch.Length).Insert(call.UsesMatch.Index, uses);
     }
 
     private string WithProductionGates(string file, string text)
@@ -212,7 +212,7 @@ internal sealed partial class CallerWorkflows
         var deployments = CallsForThisCluster(file, text).Where(call => call.Workflow == "deploy-environment");
         foreach (var call in deployments.Where(call => ProductionGate.IsMissing(call.Name, call.Job)))
         {
-            if (AddsGate && ProductionGate.CanAddTo(call.Job)) text = ProductionGate.AddTo(text, call.Job);
+            if (AddsProductionGate && ProductionGate.CanAddTo(call.Job)) text = ProductionGate.AddTo(text, call.Job);
             else Warnings.Add(ProductionGate.Warning(Path.GetRelativePath(_repositoryRoot, file), call.Name));
         }
 
@@ -272,7 +272,7 @@ internal sealed partial class CallerWorkflows
         if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } inputs)
             return WithFirstEntry(text, inputs, input);
 
-        var lineEnd = $"{text}\n".IndexOf('\n', call.Target.Index);
+        var lineEnd = $"{text}\n".IndexOf('\n', call.UsesMatch.Index);
         var indent = Indent(call.Job);
         return text.Insert(lineEnd, $"\n{indent}with:\n{indent}  {input}");
     }
@@ -320,14 +320,14 @@ internal sealed partial class CallerWorkflows
     private static partial Regex ChangeTrigger();
 
     /// <summary>A job that calls one of Quorum's workflows.</summary>
-    /// <param name="Target">The job's <c>uses</c> in the file's text.</param>
-    private sealed record Call(string Name, YamlMappingNode Job, Match Target)
+    /// <param name="UsesMatch">The job's <c>uses</c> in the file's text.</param>
+    private sealed record Call(string Name, YamlMappingNode Job, Match UsesMatch)
     {
-        public string Workflow => Target.Groups["workflow"].Value;
+        public string Workflow => UsesMatch.Groups["workflow"].Value;
 
-        public string Repository => Target.Groups["repository"].Value;
+        public string Repository => UsesMatch.Groups["repository"].Value;
 
-        public string Commit => Target.Groups["commit"].Value;
+        public string Commit => UsesMatch.Groups["commit"].Value;
 
         /// <summary>
         /// False for the two workflows that only start or cancel runs. They have no "folder" input, and GitHub rejects unknown inputs.

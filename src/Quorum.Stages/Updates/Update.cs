@@ -67,7 +67,7 @@ internal sealed partial class Update(string root, string? packagedFolder = null)
         var release = File.Exists(RepositoryLockFile) ? oldTemplate.Release() : ReleaseWithoutLockFile;
         var workflows = new CallerWorkflows(root)
         {
-            AddsGate = release < ProductionGate.IntroducedIn,
+            AddsProductionGate = release < ProductionGate.IntroducedIn,
             TemplateVersion = oldTemplate.Files.Keys.Any(TemplateLock.IsWorkflow) ? oldTemplate : TemplateLock.Read(FallbackWorkflowsFile),
         };
         List<FileEdit> edits = [.. TemplateEdits(oldTemplate, newTemplate), .. workflows.Edits(newTemplate)];

@@ -25,7 +25,7 @@ internal static class BackupCheck
     {
         if (BackupPermissions.Of(config) is not { } permissions) return [];
 
-        (string File, string? Policy, string Of)[] policies =
+        (string File, string? Policy, string Subject)[] policies =
         [
             (BucketPolicyFile, permissions.BucketPolicy, config.Snapshots.Bucket!.Name),
             (KeyPolicyFile, permissions.KeyPolicy, config.BackupKey),

@@ -13,7 +13,7 @@ namespace Build.Tests.Aws;
 /// </summary>
 internal sealed class InspectingProxy : IDisposable
 {
-    private const string Length = "Content-Length:";
+    private const string LengthHeader = "Content-Length:";
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly SslServerAuthenticationOptions _tls;
@@ -56,7 +56,7 @@ internal sealed class InspectingProxy : IDisposable
             DecryptedBodies.Enqueue(request);
             var body = _respond(request);
             var head = $"HTTP/1.1 200 OK\r\nConnection: close\r\nDocker-Content-Digest: sha256:{new string('a', 64)}";
-            await tls.WriteAsync(Encoding.UTF8.GetBytes($"{head}\r\n{Length} {body.Length}\r\n\r\n{body}"));
+            await tls.WriteAsync(Encoding.UTF8.GetBytes($"{head}\r\n{LengthHeader} {body.Length}\r\n\r\n{body}"));
         }
         catch (Exception error) when (error is IOException or AuthenticationException)
         {
@@ -70,7 +70,7 @@ internal sealed class InspectingProxy : IDisposable
         char[] body = [];
         while ((await reader.ReadLineAsync() ?? throw new EndOfStreamException()) is { Length: > 0 } line)
         {
-            if (line.StartsWith(Length, StringComparison.Ordinal)) body = new char[int.Parse(line[Length.Length..], null)];
+            if (line.StartsWith(LengthHeader, StringComparison.Ordinal)) body = new char[int.Parse(line[LengthHeader.Length..], null)];
         }
 
         if (body.Length > 0) await reader.ReadBlockAsync(body);

@@ -10,7 +10,7 @@ namespace Build.Tests.Aws;
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class PipelineHistoryTests : IAsyncLifetime
 {
-    private const string Profile = ".nuke/parameters.staging.json";
+    private const string ProfileFile = ".nuke/parameters.staging.json";
 
     private AwsAccount _account = null!;
     private PlayedRepository _repository = null!;
@@ -22,8 +22,8 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
         _account = await AwsAccount.StartAsync();
         _repository = await PlayedRepository.CreateAsync(_account);
         _workstation = await _repository.DeskAsync();
-        _workstation.Configure(Profile, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
-        _workstation.Configure(Profile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging\"");
+        _workstation.Configure(ProfileFile, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
+        _workstation.Configure(ProfileFile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging\"");
         await PushAsync($"""sed -i 's/"digest": null/"digest": "sha256:{new string('a', 64)}"/' images/elasticsearch/base.lock.json""");
         await OnWorkstationAsync("./build.sh Deploy --profile staging");
 
@@ -69,7 +69,8 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
         await DeployAsync("success");
 
         var refused = await DeployAsync("failure", new() { ["commit"] = olderCommit[..8] });
-        var advisedInputs = Input.Matches(refused.Summary).ToDictionary(input => input.Groups[1].Value, input => input.Groups[2].Value);
+        var advisedInputs = InputPattern.Matches(refused.Summary)
+            .ToDictionary(input => input.Groups[1].Value, input => input.Groups[2].Value);
         var inputs = new JsonObject(advisedInputs.Select(input => KeyValuePair.Create(input.Key, (JsonNode?)input.Value)));
         _repository.Attempt = 2;
         await DeployAsync("failure", inputs);
@@ -110,5 +111,5 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
     }
 
     [GeneratedRegex(@" -f ([a-z-]+)=([^\s`]+)")]
-    private static partial Regex Input { get; }
+    private static partial Regex InputPattern { get; }
 }

@@ -87,7 +87,7 @@ public sealed class InputPropertyTests
             Gen.Int[0, validJson.Length - 2],
             Gen.Int[0, 2],
             Noise,
-            (position, cut, put) => validJson.Remove(position, cut).Insert(position, put));
+            (position, cutLength, insertion) => validJson.Remove(position, cutLength).Insert(position, insertion));
         Assert.All(Generate(damaged.Where(text => !text.Contains("//", StringComparison.Ordinal))), text =>
         {
             var input = TestInput.Read("", "", text);

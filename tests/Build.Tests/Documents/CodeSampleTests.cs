@@ -6,15 +6,15 @@ namespace Build.Tests.Documents;
 public sealed partial class CodeSampleTests
 {
     private const string SingleStagesSection = "docs/getting-started/your-repository.md#Use individual stages";
-    private const string Resource = "docs/getting-started/your-repository.md#Add a resource";
+    private const string ResourceSection = "docs/getting-started/your-repository.md#Add a resource";
     private const string TransformationSection = "docs/getting-started/company-account.md#Change any resource";
-    private const string Command = "CONTRIBUTING.md#Add a command";
+    private const string CommandSection = "CONTRIBUTING.md#Add a command";
     private const string RotationTestSample = "docs/guides/clients.md#.NET";
 
     [Fact]
     public void Samples_OfAllPages_AreRunByThisClass()
     {
-        var testedSections = new Page(SingleStagesSection, Resource, TransformationSection, Command, RotationTestSample);
+        var testedSections = new Page(SingleStagesSection, ResourceSection, TransformationSection, CommandSection, RotationTestSample);
 
         Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(testedSections)));
     }
@@ -39,7 +39,7 @@ public sealed partial class CodeSampleTests
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
-        var sample = string.Concat(SamplesOf(new Page(Resource, TransformationSection)));
+        var sample = string.Concat(SamplesOf(new Page(ResourceSection, TransformationSection)));
         var program = File.ReadAllText(lab.PathOf("infra/Program.cs"));
         build.CompileInfra(MethodAddTo().Replace(program, _ => sample));
         build.CompileBuild(File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs")));
@@ -55,7 +55,7 @@ public sealed partial class CodeSampleTests
         const string friendAssembly = "Quorum.Workshop";
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
-        var samples = SamplesOf(new Page(Command));
+        var samples = SamplesOf(new Page(CommandSection));
         var component = $$"""
             using Nuke.Common;
             using Quorum.Roll;

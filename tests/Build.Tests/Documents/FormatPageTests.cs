@@ -18,7 +18,7 @@ namespace Build.Tests.Documents;
 /// </summary>
 public sealed class FormatPageTests
 {
-    private const string Records = "docs/reference/records.md";
+    private const string RecordsPage = "docs/reference/records.md";
 
     private static readonly Dictionary<string, JsonTypeInfo> JsonRecords = new()
     {
@@ -32,19 +32,20 @@ public sealed class FormatPageTests
         ["roll/mend"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(RepairRecord)),
     };
 
-    public static TheoryData<string> Sections => [.. CapturesOf(new Page(Records).Text, "(?m)^## (roll/.*)$").Union(JsonRecords.Keys)];
+    public static TheoryData<string> Sections => [.. CapturesOf(new Page(RecordsPage).Text, "(?m)^## (roll/.*)$").Union(JsonRecords.Keys)];
 
     [Fact]
     public void Fields_OfStatus_AreThoseOfItsPage()
     {
         var status = JsonSerializerOptions.Web.GetTypeInfo(typeof(ClusterStatus));
 
-        AssertSameFields(status, new Page("docs/reference/status-json.md#Fields", $"{Records}#roll/under-way"));
+        AssertSameFields(status, new Page("docs/reference/status-json.md#Fields", $"{RecordsPage}#roll/under-way"));
     }
 
     [Theory]
     [MemberData(nameof(Sections))]
-    public void Fields_OfARecord_AreThoseOfItsSection(string name) => AssertSameFields(JsonRecords[name], new Page($"{Records}#{name}"));
+    public void Fields_OfARecord_AreThoseOfItsSection(string name) =>
+        AssertSameFields(JsonRecords[name], new Page($"{RecordsPage}#{name}"));
 
     [Fact]
     public void Parameters_ThatTheCodeNames_AreDescribed()
@@ -55,7 +56,7 @@ public sealed class FormatPageTests
         var code = string.Concat(files.Select(File.ReadAllText)).Replace("/rrset", "", StringComparison.Ordinal);
         var inCode = CapturesOf(code, @"(?:\{(?:(?:names\.)?[pP]ath|[\w.]*[pP]arameterPath)\}|Parameter = "")/([a-z][a-z/-]*[a-z])");
         inCode.UnionWith(typeof(RecordName).GetFields().Select(field => field.GetValue(null)).OfType<string>().Select(name => name[1..]));
-        var pages = new Page(Records, "docs/reference/secret-storage.md").Text;
+        var pages = new Page(RecordsPage, "docs/reference/secret-storage.md").Text;
         var documentedNames = CapturesOf(pages, "(?m)(?:`|^## )([a-z][a-z/-]*[a-z])");
 
         // "https" is not one of Quorum's parameters. A message uses it as an example of a team's own parameter.

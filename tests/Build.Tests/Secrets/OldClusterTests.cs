@@ -9,8 +9,8 @@ public sealed class OldClusterTests
     private const string Secret = "old-cluster-secret";
 
     [Theory]
-    [InlineData(OldLogin.Password, "Basic ZWxhc3RpYzpvbGQtY2x1c3Rlci1zZWNyZXQ=")]
-    [InlineData(OldLogin.ApiKey, $"ApiKey {Secret}")]
+    [InlineData(OldLogin.PasswordVariable, "Basic ZWxhc3RpYzpvbGQtY2x1c3Rlci1zZWNyZXQ=")]
+    [InlineData(OldLogin.ApiKeyVariable, $"ApiKey {Secret}")]
     public async Task OldCluster_ThatRunsOpenSearch_GetsTheVariablesLoginAndIsRefused(string variable, string header)
     {
         var requests = new List<string>();
@@ -20,7 +20,7 @@ public sealed class OldClusterTests
             await context.Response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes("""{"version":{"distribution":"opensearch"}}"""));
             context.Response.Close();
         });
-        var request = MoveRequest.Read("backups/prod/", null, null, null, $"http://127.0.0.1:{server.Port}", isLast: false);
+        var request = MoveRequest.Read("backups/prod/", null, null, null, $"http://127.0.0.1:{server.Port}", isFinalRound: false);
         using var old = new OldCluster(request.OldCluster!, name => name == variable ? Secret : null, SystemClock.Instance);
 
         var refused = await Assert.ThrowsAsync<MoveRefusedException>(() => old.ReadAsync(request, CancellationToken.None));

@@ -6,7 +6,7 @@ namespace Build.Tests.Workflows;
 /// </summary>
 public sealed class DeployAgainTests
 {
-    private const string Commit = "0123456789abcdef0123456789abcdef01234567", Start = "gh workflow run ops-deploy.yml --ref main";
+    private const string Commit = "0123456789abcdef0123456789abcdef01234567", StartCommand = "gh workflow run ops-deploy.yml --ref main";
     private const string Options = """
         {"commit":"89abcdef","only":"both","options-for":"production","confirm":"","skip-rules":"zero-replicas ","refresh-instances":"true"}
         """;
@@ -42,8 +42,8 @@ public sealed class DeployAgainTests
         var (run, ghCalls) = await RunAsync(environment, inputs, variable);
 
         Assert.Equal(expectsStart ? 0 : 1, run.ExitCode);
-        Assert.Equal(expectsStart ? $"{Start} {command}" : "", ghCalls);
-        if (!expectsStart) Assert.Contains($": `{Start} {command}`\n", run.Output);
+        Assert.Equal(expectsStart ? $"{StartCommand} {command}" : "", ghCalls);
+        if (!expectsStart) Assert.Contains($": `{StartCommand} {command}`\n", run.Output);
     }
 
     [Theory]

@@ -3,7 +3,7 @@ namespace Build.Tests.Workflows;
 /// <summary>A job fetches the submodules and LFS files of cluster/ and the images, and nothing else.</summary>
 public sealed class FetchSourcesTests : IDisposable
 {
-    private const string Start = """
+    private const string CommonSetup = """
         git config --global user.name t && git config --global user.email t@example.org
         git config --global init.defaultBranch main && git config --global protocol.file.allow always
         commit() { git -C "$1" add --all && git -C "$1" commit -qm next; }
@@ -74,7 +74,8 @@ public sealed class FetchSourcesTests : IDisposable
 
     private async Task CloneAsync(string setupScript)
     {
-        var script = $"{Start}\n{setupScript}\nGIT_LFS_SKIP_SMUDGE=1 git clone -q \"file://$PWD/origin\" work".ReplaceLineEndings("\n");
+        var script = $"{CommonSetup}\n{setupScript}\nGIT_LFS_SKIP_SMUDGE=1 git clone -q \"file://$PWD/origin\" work"
+            .ReplaceLineEndings("\n");
         var environment = new Dictionary<string, string?> { ["HOME"] = _folder.Path, ["GIT_CONFIG_GLOBAL"] = _folder.At(".gitconfig") };
         var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", _folder.Path, ["-ec", script], environment));
         Assert.True(run.ExitCode == 0, run.All);

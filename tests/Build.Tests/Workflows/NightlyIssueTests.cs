@@ -6,20 +6,20 @@ namespace Build.Tests.Workflows;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class NightlyIssueTests
 {
-    private const string Smoke = "The nightly smoke test of prod fails", Drill = "The nightly restore drill of staging fails";
+    private const string SmokeTitle = "The nightly smoke test of prod fails", DrillTitle = "The nightly restore drill of staging fails";
     private const string LegacyTitle = "The nightly checks fail", ExpiryTitle = "Something in prod ends soon";
     private const string DiskTitle = "The disks of prod last less than 14 days", DriftTitle = "Something in prod was changed by hand";
     private const string IdleTitle = "GitHub will soon turn the nightly and weekly runs off";
 
     [Theory]
     [InlineData("passed", "passed", "", "")]
-    [InlineData("failed", "passed", "", $"create [--title] [{Smoke} (search)]")]
-    [InlineData("passed", "no role", "", $"create [--title] [{Drill}]")]
-    [InlineData("failed", "passed", $"{Smoke} (search)", "comment [7]")]
-    [InlineData("no role", "passed", $"{Smoke} (search)", "comment [7]")]
-    [InlineData("passed", "skipped", $"{Smoke} (search)", "close [7]")]
-    [InlineData("skipped", "passed", $"{Smoke} (search)", "")]
-    [InlineData("busy", "passed", $"{Smoke} (search)", "")]
+    [InlineData("failed", "passed", "", $"create [--title] [{SmokeTitle} (search)]")]
+    [InlineData("passed", "no role", "", $"create [--title] [{DrillTitle}]")]
+    [InlineData("failed", "passed", $"{SmokeTitle} (search)", "comment [7]")]
+    [InlineData("no role", "passed", $"{SmokeTitle} (search)", "comment [7]")]
+    [InlineData("passed", "skipped", $"{SmokeTitle} (search)", "close [7]")]
+    [InlineData("skipped", "passed", $"{SmokeTitle} (search)", "")]
+    [InlineData("busy", "passed", $"{SmokeTitle} (search)", "")]
     [InlineData("busy", "busy", "", "")]
     [InlineData("passed", "failed", LegacyTitle, "comment [7]")]
     [InlineData("passed", "passed", LegacyTitle, "close [7]")]

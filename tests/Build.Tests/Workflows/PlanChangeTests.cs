@@ -7,10 +7,10 @@ namespace Build.Tests.Workflows;
 public sealed class PlanChangeTests : IDisposable
 {
     private const string PlaceholderAccount = "123456789012", OurAccount = "111111111111", OtherAccount = "222222222222";
-    private const string Plan = "Plan --profile prod", CompareCommand = $"{Plan} --since base/artifacts/plan.json";
+    private const string PlanCommand = "Plan --profile prod", CompareCommand = $"{PlanCommand} --since base/artifacts/plan.json";
     private const string ProfileWithAccount = $$"""{ "DeployAccount": "{{OurAccount}}" }""",
         ProfileWithoutAccount = """{ "DeployAccount": "" }""";
-    private const string Typo = $$"""{ "DeployAccount": "{{OurAccount}}", "typo": 1 }""";
+    private const string ProfileWithTypo = $$"""{ "DeployAccount": "{{OurAccount}}", "typo": 1 }""";
     private const string ProfileWithBoundary = $$"""{ "InfraOptions": "permissionsBoundary=arn:aws:iam::{{OurAccount}}:policy/company" }""";
 
     private readonly TemporaryFolder _folder = ScriptTests.Folder();
@@ -39,7 +39,7 @@ public sealed class PlanChangeTests : IDisposable
         var run = await RunAsync(before, after);
 
         Assert.True(run.ExitCode == 0, run.All);
-        Assert.Equal([$"0 {Plan} in {baseAccount}", $"1 {CompareCommand} in {account} for the summary"], Calls);
+        Assert.Equal([$"0 {PlanCommand} in {baseAccount}", $"1 {CompareCommand} in {account} for the summary"], Calls);
         Assert.DoesNotContain("the plan of commit 0", run.All, StringComparison.Ordinal);
     }
 
@@ -47,7 +47,7 @@ public sealed class PlanChangeTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_ThatFixesATypo_IsComparedWithTheLastCommitWithoutIt()
     {
-        var run = await RunAsync(ProfileWithAccount, Typo, Typo, ProfileWithAccount);
+        var run = await RunAsync(ProfileWithAccount, ProfileWithTypo, ProfileWithTypo, ProfileWithAccount);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal(["2", "1", "0", "3"], Calls.Select(call => call[..1]));
@@ -56,19 +56,20 @@ public sealed class PlanChangeTests : IDisposable
     }
 
     [Fact]
-    public async Task Change_ThatKeepsATypo_Fails() => Assert.NotEqual(0, (await RunAsync(ProfileWithAccount, Typo, Typo)).ExitCode);
+    public async Task Change_ThatKeepsATypo_Fails() =>
+        Assert.NotEqual(0, (await RunAsync(ProfileWithAccount, ProfileWithTypo, ProfileWithTypo)).ExitCode);
 
     [Theory]
     [InlineData(null)]
     [InlineData(ProfileWithoutAccount)]
-    [InlineData(Typo)]
+    [InlineData(ProfileWithTypo)]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_ThatFirstDescribesTheCluster_IsComparedWithNothing(string? before)
     {
         var run = await RunAsync(before, ProfileWithAccount);
 
         Assert.True(run.ExitCode == 0, run.All);
-        Assert.Equal($"1 {Plan} in {OurAccount} for the summary", Calls[^1]);
+        Assert.Equal($"1 {PlanCommand} in {OurAccount} for the summary", Calls[^1]);
         Assert.Contains("::notice title=No base plan to compare with::", run.Output, StringComparison.Ordinal);
     }
 
@@ -95,7 +96,7 @@ public sealed class PlanChangeTests : IDisposable
         var build = $$"""
             echo "{{commit}} $* in $DEPLOY_ACCOUNT${GITHUB_STEP_SUMMARY:+ for the summary}" >>'{{_folder.At("calls")}}'
             echo 'the plan of commit {{commit}}'
-            exit {{(profile == Typo ? 64 : 0)}}
+            exit {{(profile == ProfileWithTypo ? 64 : 0)}}
             """;
         _folder.Write("work/build.sh", build.ReplaceLineEndings("\n"));
         _folder.Write("work/.nuke/parameters.json", """{ "DeployAccount": "000000000000" }""");

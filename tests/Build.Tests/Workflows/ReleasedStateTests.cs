@@ -24,12 +24,12 @@ public sealed class ReleasedStateTests
 
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
-    private static readonly string[] Names =
+    private static readonly string[] ReleaseNames =
         [.. Directory.GetDirectories(Folder).Select(folder => Path.GetFileName(folder)).Except([FirstRelease]).Order()];
 
-    public static TheoryData<string> AllReleases => [.. Names];
+    public static TheoryData<string> AllReleases => [.. ReleaseNames];
 
-    public static IEnumerable<TheoryDataRow<string>> Releases => Names
+    public static IEnumerable<TheoryDataRow<string>> Releases => ReleaseNames
         .Select(name => new TheoryDataRow<string>(name).WithTrait(Tier.Name, name == ReleasedState.Newest ? Tier.Ci : Tier.Scheduled));
 
     [Theory]

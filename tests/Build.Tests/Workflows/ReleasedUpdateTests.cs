@@ -11,7 +11,7 @@ namespace Build.Tests.Workflows;
 /// <summary>Runs <c>./build.sh Update</c> in team repositories that earlier releases created.</summary>
 public sealed class ReleasedUpdateTests : IDisposable
 {
-    private const string Deploy = "team/.github/workflows/deploy.yml", FirstWorkflows = "first-workflows.lock.json";
+    private const string DeployFile = "team/.github/workflows/deploy.yml", FirstWorkflows = "first-workflows.lock.json";
 
     private static readonly string ReleasedFolder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
@@ -22,7 +22,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
-    private readonly SortedDictionary<string, string> _current =
+    private readonly SortedDictionary<string, string> _templateFiles =
         Template.Files(ProcessRun.Repository, new(TemplateLock.RepositoryPlaceholder, Commit));
 
     public void Dispose() => _folder.Dispose();
@@ -119,12 +119,12 @@ public sealed class ReleasedUpdateTests : IDisposable
         string templateText, string teamText, string expectedText)
     {
         var update = PrepareUpdate("7851ba21");
-        _folder.Write(Deploy, File.ReadAllText(_folder.At(Deploy)).Replace(templateText, teamText));
+        _folder.Write(DeployFile, File.ReadAllText(_folder.At(DeployFile)).Replace(templateText, teamText));
 
         StageOutcome[] outcomes = [update.Run(dryRun: false), update.Run(dryRun: false)];
 
-        Assert.DoesNotContain("options-for", File.ReadAllText(_folder.At(Deploy)));
-        Assert.Contains("options-for", File.ReadAllText(_folder.At($"{Deploy}.merge")));
+        Assert.DoesNotContain("options-for", File.ReadAllText(_folder.At(DeployFile)));
+        Assert.Contains("options-for", File.ReadAllText(_folder.At($"{DeployFile}.merge")));
         Assert.All(outcomes, outcome =>
             Assert.Contains(outcome.Facts, fact => fact.Value.Contains(expectedText, StringComparison.Ordinal)));
     }
@@ -133,12 +133,12 @@ public sealed class ReleasedUpdateTests : IDisposable
     public void Production_WithAConditionOfItsOwn_KeepsItAndIsWarnedOfEachTime()
     {
         var update = PrepareUpdate("3a2204c");
-        var teamText = File.ReadAllText(_folder.At(Deploy)).Replace("needs: staging", "needs: staging\n    if: success()");
-        _folder.Write(Deploy, teamText);
+        var teamText = File.ReadAllText(_folder.At(DeployFile)).Replace("needs: staging", "needs: staging\n    if: success()");
+        _folder.Write(DeployFile, teamText);
 
         StageOutcome[] outcomes = [update.Run(dryRun: false), update.Run(dryRun: false)];
 
-        var production = Regex.Match(File.ReadAllText(_folder.At(Deploy)), @"(?m)^  production:\n(    .*\n)+").Value;
+        var production = Regex.Match(File.ReadAllText(_folder.At(DeployFile)), @"(?m)^  production:\n(    .*\n)+").Value;
         Assert.Contains("    if: success()\n", production);
         Assert.DoesNotContain("PRODUCTION_BY_HAND", production);
         Assert.All(outcomes, outcome => Assert.Matches(
@@ -150,12 +150,12 @@ public sealed class ReleasedUpdateTests : IDisposable
     public void Production_RenamedInAFileFromWindows_GetsTheGate()
     {
         var update = PrepareUpdate("3a2204c");
-        var renamed = File.ReadAllText(_folder.At(Deploy)).Replace("  production:", "  live:");
-        _folder.Write(Deploy, renamed.ReplaceLineEndings("\r\n"));
+        var renamed = File.ReadAllText(_folder.At(DeployFile)).Replace("  production:", "  live:");
+        _folder.Write(DeployFile, renamed.ReplaceLineEndings("\r\n"));
 
         update.Run(dryRun: false);
 
-        var updated = File.ReadAllText(_folder.At(Deploy));
+        var updated = File.ReadAllText(_folder.At(DeployFile));
         Assert.Matches("  live:\r\n    needs: staging\r\n    if: vars.PRODUCTION_BY_HAND[^\n]*\r\n    uses: ", updated);
     }
 
@@ -201,7 +201,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     private void AssertCurrentWorkflows()
     {
-        var workflows = WorkflowsOf(_current, Commit).ToList();
+        var workflows = WorkflowsOf(_templateFiles, Commit).ToList();
         Assert.NotEmpty(workflows);
         Assert.All(workflows, file => Assert.Equal(WithoutComments(file.Text), WithoutComments(File.ReadAllText(_folder.At(file.Path)))));
     }
@@ -235,7 +235,7 @@ public sealed class ReleasedUpdateTests : IDisposable
         _folder.Write("packaged/first.lock.json", firstLockText);
         _folder.Write(
             "packaged/template.lock.json",
-            _current[TemplateLock.RelativePath].Replace(Template.VersionPlaceholder, CurrentVersion));
+            _templateFiles[TemplateLock.RelativePath].Replace(Template.VersionPlaceholder, CurrentVersion));
         File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
         return new(_folder.At(folder), _folder.At("packaged"));
     }

@@ -7,23 +7,26 @@ namespace Build.Tests.Workflows;
 /// <summary>Runs <c>./build.sh Update</c> to update a repository from the first version of the template to the current files.</summary>
 public sealed class UpdateTests : IDisposable
 {
-    private const string UpstreamRepository = "makers/quorum", Deploy = ".github/workflows/deploy.yml";
+    private const string UpstreamRepository = "makers/quorum", DeployFile = ".github/workflows/deploy.yml";
     private const string FirstWorkflows = "first-workflows.lock.json";
 
     private static readonly string OldCommit = new('a', 40), NewCommit = new('b', 40);
 
     private readonly TemporaryFolder _folder = new();
-    private readonly SortedDictionary<string, string> _current = Template.Files(ProcessRun.Repository, new(UpstreamRepository, NewCommit));
+    private readonly SortedDictionary<string, string> _templateFiles =
+        Template.Files(ProcessRun.Repository, new(UpstreamRepository, NewCommit));
     private readonly Update _update;
 
     public UpdateTests()
     {
         Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
         var firstLockText = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
-        _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.VersionPlaceholder, "2.0.0"));
+        _folder.Write(
+            "packaged/template.lock.json",
+            _templateFiles[TemplateLock.RelativePath].Replace(Template.VersionPlaceholder, "2.0.0"));
         foreach (var (path, text) in TemplateLock.Read(_folder.Write("packaged/first.lock.json", firstLockText)).Files)
             Write(path, text.Replace(Template.VersionPlaceholder, "2.0.0"));
-        foreach (var (path, text) in _current.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
+        foreach (var (path, text) in _templateFiles.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
             Write(path, text.Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", OldCommit));
         File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
         _update = new(PathOf(""), _folder.At("packaged"));
@@ -35,7 +38,7 @@ public sealed class UpdateTests : IDisposable
     public async Task Workflow_OnTheDefaultBranch_IsFittedByNewOrNamedByUpdate(string branch)
     {
         const string profile = ".nuke/parameters.prod.json";
-        Write(profile, _current[profile]);
+        Write(profile, _templateFiles[profile]);
         await ScriptTests.GitAsync(PathOf(""), "init", "-q", "-b", branch);
         await ScriptTests.GitAsync(
             PathOf(""), "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--allow-empty", "-m", "first");
@@ -44,7 +47,7 @@ public sealed class UpdateTests : IDisposable
         DefaultBranch.ApplyToTemplate(PathOf(""));
 
         Assert.False(Warns());
-        Assert.Matches($@"branches: \[""?{branch}""?\]", File.ReadAllText(PathOf(Deploy)));
+        Assert.Matches($@"branches: \[""?{branch}""?\]", File.ReadAllText(PathOf(DeployFile)));
         Assert.Equal(branch != "main", File.ReadAllText(PathOf(profile)).Contains($"\"gitHubBranch\": \"{branch}\""));
 
         bool Warns() => _update.Run(dryRun: false).Facts.Any(fact => fact.Value.Contains("gitHubBranch"));
@@ -60,7 +63,7 @@ public sealed class UpdateTests : IDisposable
         Assert.Matches("added [^;]*build.cmd", outcome.Summary);
         Assert.Matches("updated [^;]*build.sh[^;]*deploy.yml", outcome.Summary);
         Assert.All(Directory.GetFiles(PathOf(""), "*", SearchOption.AllDirectories), file => Assert.Equal(
-            _current[Path.GetRelativePath(PathOf(""), file)].Replace(Template.VersionPlaceholder, "2.0.0")
+            _templateFiles[Path.GetRelativePath(PathOf(""), file)].Replace(Template.VersionPlaceholder, "2.0.0")
                 .Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", NewCommit).ReplaceLineEndings(),
             File.ReadAllText(file).ReplaceLineEndings()));
         Assert.Equal(("", StageResult.Unchanged), (OutdatedWarning(), _update.Run(dryRun: false).Result));
@@ -72,15 +75,15 @@ public sealed class UpdateTests : IDisposable
         const string proxy = "export OUR_PROXY=1\nunset CDPATH";
         Write("build.sh", Read("build.sh").Replace("unset CDPATH", proxy).ReplaceLineEndings("\r\n"));
         Write(".gitattributes", "*.jar binary\n");
-        Write(Deploy, Read(Deploy).Replace("[main]", "[trunk] # ours"));
+        Write(DeployFile, Read(DeployFile).Replace("[main]", "[trunk] # ours"));
         File.Delete(PathOf("build.ps1"));
 
         var outcome = _update.Run(dryRun: false);
 
         Assert.Matches("kept your edits in the new [^;]*build.sh", outcome.Summary);
-        Assert.Equal(_current["build.sh"].Replace("unset CDPATH", proxy), Read("build.sh"));
-        Assert.Equal($"{_current[".gitattributes"]}*.jar binary\n", Read(".gitattributes"));
-        Assert.Matches($@"(?s)\[trunk] # ours.*@{NewCommit}.*@{NewCommit}", Read(Deploy));
+        Assert.Equal(_templateFiles["build.sh"].Replace("unset CDPATH", proxy), Read("build.sh"));
+        Assert.Equal($"{_templateFiles[".gitattributes"]}*.jar binary\n", Read(".gitattributes"));
+        Assert.Matches($@"(?s)\[trunk] # ours.*@{NewCommit}.*@{NewCommit}", Read(DeployFile));
         Assert.False(File.Exists(PathOf("build.ps1")));
         Assert.Empty(outcome.Facts);
     }
@@ -103,23 +106,23 @@ public sealed class UpdateTests : IDisposable
     [InlineData(UpstreamRepository, "v1")]
     public void Update_OfWorkflowsThatCallAForkOrATag_KeepsThemAndWarns(string repository, string commit)
     {
-        var edited = Read(Deploy).Replace(UpstreamRepository, repository).Replace(OldCommit, commit);
-        Write(Deploy, edited);
+        var edited = Read(DeployFile).Replace(UpstreamRepository, repository).Replace(OldCommit, commit);
+        Write(DeployFile, edited);
 
         var outcome = _update.Run(dryRun: false);
 
-        Assert.Equal(edited, Read(Deploy));
+        Assert.Equal(edited, Read(DeployFile));
         Assert.Contains($"still call {repository} at {commit}", Assert.Single(outcome.Facts).Value);
     }
 
     [Fact]
     public void Update_AsADryRun_ChangesNothing()
     {
-        var before = Read("build.sh") + Read(Deploy);
+        var before = Read("build.sh") + Read(DeployFile);
 
         Assert.Matches("would have .*build.sh", _update.Run(dryRun: true).Summary);
 
-        Assert.Equal(before, Read("build.sh") + Read(Deploy));
+        Assert.Equal(before, Read("build.sh") + Read(DeployFile));
         Assert.False(File.Exists(PathOf(TemplateLock.RelativePath)));
     }
 
@@ -140,8 +143,8 @@ public sealed class UpdateTests : IDisposable
     {
         _update.Run(dryRun: false);
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
-        var otherClusterWorkflow = Read(Deploy).Replace(NewCommit, OldCommit).Replace("with:\n", "with:\n      folder: ops/logs\n");
-        var otherClusterFile = _folder.Write($"top/{Deploy}", otherClusterWorkflow);
+        var otherClusterWorkflow = Read(DeployFile).Replace(NewCommit, OldCommit).Replace("with:\n", "with:\n      folder: ops/logs\n");
+        var otherClusterFile = _folder.Write($"top/{DeployFile}", otherClusterWorkflow);
         Assert.Contains("workflows in a subfolder", OutdatedWarning());
 
         _update.Run(dryRun: false);
@@ -186,7 +189,7 @@ public sealed class UpdateTests : IDisposable
 
         _update.Run(dryRun: false);
 
-        Assert.Contains(NewCommit, Read(Deploy));
+        Assert.Contains(NewCommit, Read(DeployFile));
         Assert.False(Directory.Exists(_folder.At("top/.github")));
     }
 

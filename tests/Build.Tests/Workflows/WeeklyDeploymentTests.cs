@@ -3,7 +3,7 @@ namespace Build.Tests.Workflows;
 /// <summary>Tests that the weekly workflow starts the deployments that are due in a repository that nobody pushes to.</summary>
 public sealed class WeeklyDeploymentTests
 {
-    private const string Start = "gh workflow run deploy.yml --ref main";
+    private const string StartCommand = "gh workflow run deploy.yml --ref main";
 
     [Theory]
     [InlineData("false", "false", "", 0, "", "No deployment is due in staging and prod.")]
@@ -48,7 +48,7 @@ public sealed class WeeklyDeploymentTests
 
         Assert.Equal("success", jobs.Single(job => job.Name == "renew / start").Result);
         Assert.Equal(2, repository.Calls.Count(call => call.Contains("role/NIGHTLY", StringComparison.Ordinal)));
-        Assert.Equal(dueProfile != "", repository.Calls.Contains(Start));
+        Assert.Equal(dueProfile != "", repository.Calls.Contains(StartCommand));
         if (dueProfile == "") return;
 
         repository.EventName = "workflow_dispatch";
@@ -67,7 +67,7 @@ public sealed class WeeklyDeploymentTests
         var jobs = await repository.PlayAsync("refresh.yml", without: "refresh");
 
         Assert.Contains("a person must start the deployment", jobs[^1].Steps.Single(step => step.Outcome == "failure").Said);
-        Assert.DoesNotContain(Start, repository.Calls);
+        Assert.DoesNotContain(StartCommand, repository.Calls);
     }
 
     private static async Task<PlayedRepository> RepositoryAsync(string dueProfile)

@@ -87,7 +87,8 @@ public sealed class DockerContextTests : IAsyncDisposable
             {
                 ServerCertificate = X509Certificate2.CreateFromPem(server[3], server[2]),
                 ClientCertificateRequired = true,
-                RemoteCertificateValidationCallback = (_, shown, _, _) => (shown as X509Certificate2)?.ExportCertificatePem() == client[3],
+                RemoteCertificateValidationCallback = (_, presented, _, _) =>
+                    (presented as X509Certificate2)?.ExportCertificatePem() == client[3],
             },
         };
     }

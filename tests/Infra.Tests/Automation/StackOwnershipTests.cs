@@ -30,7 +30,7 @@ public sealed class StackOwnershipTests
 
     private static readonly StackLock LiveProcessLock = RunLock with { Pid = Environment.ProcessId };
 
-    private static Dictionary<string, (EngineRun Run, StackLock Held)> Locks => new()
+    private static Dictionary<string, (EngineRun Run, StackLock Lock)> Locks => new()
     {
         ["the run's"] = (Run, RunLock),
         ["another user's"] = (Run, RunLock with { User = "ann" }),

@@ -18,7 +18,7 @@ public sealed class StackUpdateGuardTests
 {
     private static readonly QuorumSettings Settings = Configs.Local("unused");
     private static readonly GraphResource Balancer = Stack.Resource(AwsTypes.Balancer, "balancer", "'name':'search'");
-    private static readonly GraphResource Data = Stack.Resource(AwsTypes.Volume, "es-a1-data") with { Id = "vol-own" };
+    private static readonly GraphResource DataVolume = Stack.Resource(AwsTypes.Volume, "es-a1-data") with { Id = "vol-own" };
 
     [Theory]
     [InlineData("balancer", null, "search-2", true)]
@@ -64,9 +64,10 @@ public sealed class StackUpdateGuardTests
     [InlineData(false, OperationType.DeleteReplaced, null, false)]
     public void Volume_OfAnUnfinishedReplacement_IsDeletedOnlyWithConsent(bool isOld, OperationType step, string? options, bool isRefused)
     {
-        var stack = Stack.Of(Data with { Id = "vol-new" }, Data with { IsSuperseded = isOld });
+        var stack = Stack.Of(DataVolume with { Id = "vol-new" }, DataVolume with { IsSuperseded = isOld });
 
-        var refusal = Record.Exception(() => SupersededVolumes.Require(PlanOf(Data, step), stack, Settings.WithInfraOptions(options)));
+        var refusal = Record.Exception(
+            () => SupersededVolumes.Require(PlanOf(DataVolume, step), stack, Settings.WithInfraOptions(options)));
 
         Assert.Equal(isRefused ? typeof(StageException) : null, refusal?.GetType());
     }
@@ -92,7 +93,7 @@ public sealed class StackUpdateGuardTests
         string originalState, string copyState, string runningSlot, bool isRefused)
     {
         var duplicates = DuplicateVolumeCheck(VolumeOf("vol-own", originalState), VolumeOf("vol-copy", copyState));
-        var stack = Stack.Of(Data, Stack.Resource("any", DriftGuard.GroupOf(runningSlot)));
+        var stack = Stack.Of(DataVolume, Stack.Resource("any", DriftGuard.GroupOf(runningSlot)));
 
         var failure = await Record.ExceptionAsync(() => duplicates.CheckAsync(stack));
 

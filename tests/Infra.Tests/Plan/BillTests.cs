@@ -10,7 +10,7 @@ public sealed class BillTests
     private static readonly InfraConfig Graviton = Configs.Small with { InstanceType = "r7g.large" };
 
     private static readonly Prices PricesWithoutGraviton =
-        Prices.BuiltIn with { Of = product => product == Product.Instance("r7g.large") ? null : Prices.BuiltIn.Of(product) };
+        Prices.BuiltIn with { PriceOf = product => product == Product.Instance("r7g.large") ? null : Prices.BuiltIn.PriceOf(product) };
 
     [Fact]
     public async Task Change_ThreeSlotsMoreOrFewer_BeginsWithTheirInstances()
@@ -79,7 +79,7 @@ public sealed class BillTests
             @"^\+ an unknown amount: 3 × r7g.large\n- 210 .*\n"
                 + @"Total change: - 210 USD a month, not including 3 × r7g.large; from \d+ USD to at least ",
             Bill.RenderChange(before, after, PricesWithoutGraviton));
-        Assert.StartsWith("A month costs an unknown amount", Bill.Render(after, Prices.BuiltIn with { Of = _ => null }));
+        Assert.StartsWith("A month costs an unknown amount", Bill.Render(after, Prices.BuiltIn with { PriceOf = _ => null }));
     }
 
     private static async Task<string> RenderChangeAsync(InfraConfig before, InfraConfig after) =>

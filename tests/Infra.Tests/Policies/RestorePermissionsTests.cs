@@ -8,7 +8,7 @@ public sealed class RestorePermissionsTests
 {
     private const string Bucket = "quorum-prod-snapshots-000000000000-eu-central-1", Key = "arn:aws:kms:eu-central-1:000000000000:key/1";
 
-    private static readonly QuorumSettings Second =
+    private static readonly QuorumSettings SecondCluster =
         (Configs.Local("") with { Cloud = CloudKind.Aws }).WithInfraOptions($"restoreFrom={Bucket};restoreKeys={Key}");
 
     private static readonly QuorumSettings MoveSettings =
@@ -17,7 +17,7 @@ public sealed class RestorePermissionsTests
     [Fact]
     public async Task Nodes_OnAnotherClustersBucket_MayOnlyRead()
     {
-        var policies = await RolePolicies.ReadAsync(Second.Infra);
+        var policies = await RolePolicies.ReadAsync(SecondCluster.Infra);
         Assert.True(policies.Allows("task", "s3:ListBucket", $"arn:aws:s3:::{Bucket}"));
         string[] actions = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject"];
         Assert.Equal(["s3:GetObject"], actions.Where(action => policies.Allows("task", action, $"arn:aws:s3:::{Bucket}/index-0")));
@@ -29,7 +29,7 @@ public sealed class RestorePermissionsTests
     [InlineData("quorum-prod", $"true {Bucket} eu-central-1 https://s3.eu-central-1.amazonaws.com")]
     [InlineData("moved/", "true quorum-local-snapshots-000000000000-us-east-1 moved")]
     public void Source_OnAws_IsReadOnlyInItsOwnRegion(string from, string settings) =>
-        Assert.Equal(settings, string.Join(' ', new RestoreSource(from, Second).Repository.Settings.Values));
+        Assert.Equal(settings, string.Join(' ', new RestoreSource(from, SecondCluster).Repository.Settings.Values));
 
     [Theory]
     [InlineData("my-backups/prod/", "true my-backups prod")]
@@ -49,8 +49,8 @@ public sealed class RestorePermissionsTests
 
         Assert.Equal("my-backups", withoutRegion.BucketWithoutRegion);
         Assert.Equal(withRegion.Repository.Settings, withoutRegion.WithRegion("eu-west-1").Repository.Settings);
-        Assert.Null(new RestoreSource("quorum-prod", Second).BucketWithoutRegion);
-        Assert.Null(new RestoreSource("moved/", Second).BucketWithoutRegion);
+        Assert.Null(new RestoreSource("quorum-prod", SecondCluster).BucketWithoutRegion);
+        Assert.Null(new RestoreSource("moved/", SecondCluster).BucketWithoutRegion);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class RestorePermissionsTests
     [Fact]
     public void Source_ThatMatchesSeveralBuckets_AsksForOneOfThem()
     {
-        var settings = Second.WithInfraOptions($"restoreFrom={Bucket},quorum-prod-snapshots-000000000000-eu-west-1");
+        var settings = SecondCluster.WithInfraOptions($"restoreFrom={Bucket},quorum-prod-snapshots-000000000000-eu-west-1");
 
         var failure = Assert.Throws<StageException>(() => new RestoreSource("quorum-prod", settings));
 
@@ -79,5 +79,5 @@ public sealed class RestorePermissionsTests
 
     [Fact]
     public void Source_WithoutPermissions_NamesTheOption() =>
-        Assert.Contains("add \"restoreFrom\": [\"", Assert.Throws<StageException>(() => new RestoreSource("quorum", Second)).WayOut);
+        Assert.Contains("add \"restoreFrom\": [\"", Assert.Throws<StageException>(() => new RestoreSource("quorum", SecondCluster)).WayOut);
 }

@@ -18,7 +18,7 @@ internal sealed class MotoAccount : IDisposable
 {
     private const string Installer = ".github/scripts/install-provider.sh", ProviderSource = "registry.terraform.io/hashicorp/aws";
 
-    private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools", "provider");
+    private static readonly string ToolsFolder = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools", "provider");
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly TemporaryFolder _folder = new();
@@ -46,7 +46,7 @@ internal sealed class MotoAccount : IDisposable
     /// <param name="accountConfig">The configuration that provides the account id and the region.</param>
     public static async Task<MotoAccount> StartAsync(InfraConfig accountConfig)
     {
-        Assert.SkipUnless(File.Exists(Path.Combine(Tools, "installed")), $"{Installer} installs OpenTofu, the provider and moto.");
+        Assert.SkipUnless(File.Exists(Path.Combine(ToolsFolder, "installed")), $"{Installer} installs OpenTofu, the provider and moto.");
         var account = new MotoAccount(accountConfig);
         try
         {
@@ -146,13 +146,13 @@ internal sealed class MotoAccount : IDisposable
     private async Task PrepareAsync()
     {
         _folder.Write("provider.tf.json", $$"""{ "terraform": { "required_providers": { "aws": { "source": "{{ProviderSource}}" } } } }""");
-        await TofuAsync("init", $"-plugin-dir={Tools}/tofu/plugins");
+        await TofuAsync("init", $"-plugin-dir={ToolsFolder}/tofu/plugins");
         var schemas = JsonNode.Parse(await TofuAsync("providers", "schema", "-json"), null, new() { MaxDepth = 256 })!;
         _schema = schemas["provider_schemas"]![ProviderSource]!;
 
         while (LocalPorts.IsFree(_port))
         {
-            Assert.False(_moto.HasExited, $"moto did not start: delete {Tools}, and run {Installer}");
+            Assert.False(_moto.HasExited, $"moto did not start: delete {ToolsFolder}, and run {Installer}");
             await Task.Delay(PollInterval);
         }
     }
@@ -168,7 +168,7 @@ internal sealed class MotoAccount : IDisposable
 
     private ProcessStartInfo StartInfo(string tool, params string[] arguments)
     {
-        return ProcessRun.Start(Path.Combine(Tools, tool), _folder.Path, arguments, new Dictionary<string, string?>
+        return ProcessRun.Start(Path.Combine(ToolsFolder, tool), _folder.Path, arguments, new Dictionary<string, string?>
         {
             ["HOME"] = _folder.Path,
             ["AWS_ENDPOINT_URL"] = Url,

@@ -9,7 +9,7 @@ namespace Infra.Tests.UserDataScript;
 [Trait("Weight", "60")]
 public sealed class BootTests
 {
-    private const string Data = "/var/lib/quorum/data", Report = "systemctl start quorum-report.service";
+    private const string DataFolder = "/var/lib/quorum/data", ReportCommand = "systemctl start quorum-report.service";
     private const string AgentStartLine = "AGENT start: cluster=quorum-local data=/dev/nvme";
 
     [Fact]
@@ -18,7 +18,7 @@ public sealed class BootTests
         await using var machine = await BootingMachine.StartAsync();
         await machine.LaunchAsync(BootingMachine.Cluster);
         await machine.UntilAsync(AgentStartLine);
-        await machine.InGuestAsync($"systemctl stop quorum-report.timer; start-node; {Report}");
+        await machine.InGuestAsync($"systemctl stop quorum-report.timer; start-node; {ReportCommand}");
         Assert.Contains("--metric-name VolumeFaults --value 0", machine.Calls);
 
         machine.InjectFaults(failingServices: "ssm", hangingPaths: "_nodes");
@@ -28,9 +28,9 @@ public sealed class BootTests
         machine.InjectFaults(failingServices: "ec2 route53");
         await machine.InGuestAsync("fallocate -l $(($(df -B1 --output=avail / | tail -1) - 9999999)) /full; cat /dev/zero >/rest; reboot");
         await machine.UntilAsync(AgentStartLine, times: 2);
-        Assert.Equal("done", (await machine.InGuestAsync($"tail -1 {Data}/stopping")).Trim());
+        Assert.Equal("done", (await machine.InGuestAsync($"tail -1 {DataFolder}/stopping")).Trim());
 
-        await machine.InGuestAsync($"systemctl stop quorum-report.timer; rm /full /rest; xfs_io -x -c shutdown {Data}");
+        await machine.InGuestAsync($"systemctl stop quorum-report.timer; rm /full /rest; xfs_io -x -c shutdown {DataFolder}");
         var callsAfterFault = await ReportMetricsAsync(machine);
         Assert.Contains("--metric-name VolumeFaults --value 1", callsAfterFault);
         Assert.Contains("--metric-name ClusterStatus --value 0", callsAfterFault);
@@ -43,7 +43,7 @@ public sealed class BootTests
         await using var machine = await BootingMachine.StartAsync();
 
         // Every Quorum release so far has created its file systems with these arguments.
-        ProcessRun.Must("mkfs.xfs", "-q", "-L", "quorum", machine.Volume);
+        ProcessRun.Must("mkfs.xfs", "-q", "-L", "quorum", machine.VolumeFile);
         await machine.LaunchAsync(BootingMachine.Cluster);
         await machine.UntilAsync(AgentStartLine);
         await machine.RunVmCommandAsync("cut");
@@ -53,14 +53,14 @@ public sealed class BootTests
 
         await machine.RunVmCommandAsync("cut");
         await machine.RunVmCommandAsync("detach");
-        using (var volume = File.OpenWrite(machine.Volume)) volume.WriteByte(0);
-        var damagedHash = HashOf(machine.Volume);
+        using (var volume = File.OpenWrite(machine.VolumeFile)) volume.WriteByte(0);
+        var damagedHash = HashOf(machine.VolumeFile);
         await machine.LaunchAsync(BootingMachine.Cluster);
         await machine.UntilAsync(@"the ECS agent stays down\r?\n");
 
         Assert.EndsWith("does not mount: its file system is damaged", MachineReader.BootFailureIn(machine.Console));
         Assert.DoesNotContain("making its file system", machine.Console);
-        Assert.Equal(damagedHash, HashOf(machine.Volume));
+        Assert.Equal(damagedHash, HashOf(machine.VolumeFile));
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class BootTests
     private static async Task<string> ReportMetricsAsync(BootingMachine machine)
     {
         var before = machine.Calls.Length;
-        await machine.InGuestAsync(Report);
+        await machine.InGuestAsync(ReportCommand);
         return machine.Calls[before..];
     }
 

@@ -9,13 +9,13 @@ internal sealed class BootingMachine : IAsyncDisposable
 {
     public static readonly InfraConfig Cluster = Configs.Small with { ClusterName = "quorum-local", Region = "us-east-1" };
 
-    private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools");
+    private static readonly string ToolsFolder = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools");
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1), TimeLimit = TimeSpan.FromMinutes(20);
 
     private readonly DirectoryInfo _workFolder = Directory.CreateTempSubdirectory("boot-");
 
     /// <summary>The file that holds the data volume.</summary>
-    public string Volume => PathOf("volume.img");
+    public string VolumeFile => PathOf("volume.img");
 
     /// <summary>The console output of all instances that were launched so far.</summary>
     public string Console => Read("console.log");
@@ -25,11 +25,12 @@ internal sealed class BootingMachine : IAsyncDisposable
 
     public static async Task<BootingMachine> StartAsync()
     {
-        var mayBeRoot = Environment.IsPrivilegedProcess || Environment.GetEnvironmentVariable("GITHUB_ACTIONS") == "true";
-        var hasTools = ProcessRun.OnPath("qemu-system-x86_64") is not null && File.Exists(Path.Combine(Tools, "provider", "installed"));
-        Assert.SkipUnless(mayBeRoot && hasTools, "It needs root, qemu and moto. .ci/run scheduled installs them.");
+        var canRunAsRoot = Environment.IsPrivilegedProcess || Environment.GetEnvironmentVariable("GITHUB_ACTIONS") == "true";
+        var hasTools = ProcessRun.OnPath("qemu-system-x86_64") is not null
+            && File.Exists(Path.Combine(ToolsFolder, "provider", "installed"));
+        Assert.SkipUnless(canRunAsRoot && hasTools, "It needs root, qemu and moto. .ci/run scheduled installs them.");
 
-        await RunAsync("make-image", Path.Combine(Tools, "machine"));
+        await RunAsync("make-image", Path.Combine(ToolsFolder, "machine"));
         var machine = new BootingMachine();
         await machine.RunVmCommandAsync("up");
         return machine;
@@ -43,7 +44,7 @@ internal sealed class BootingMachine : IAsyncDisposable
     }
 
     /// <param name="command">A subcommand of the script <c>tests/machine/vm</c>.</param>
-    public Task<string> RunVmCommandAsync(params string[] command) => RunAsync("vm", [_workFolder.FullName, Tools, .. command]);
+    public Task<string> RunVmCommandAsync(params string[] command) => RunAsync("vm", [_workFolder.FullName, ToolsFolder, .. command]);
 
     public Task<string> InGuestAsync(string command) => RunVmCommandAsync("guest", command);
 

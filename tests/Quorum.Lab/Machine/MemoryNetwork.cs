@@ -36,10 +36,10 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
     public void Install()
     {
-        HttpTransport.TestOverride = caPem => Client(caPem, resolve: null);
+        HttpTransport.TestOverride = caPem => CreateHandler(caPem, resolve: null);
         HttpTransport.Clock = clock;
         Conditions = new(clock);
-        AWSConfigs.HttpClientFactory = new SdkClients(new(Client(caPem: null, resolve: null)));
+        AWSConfigs.HttpClientFactory = new SdkClients(new(CreateHandler(caPem: null, resolve: null)));
     }
 
     public void Uninstall()
@@ -67,7 +67,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         return new Route(() => _balancers.Remove(address));
     }
 
-    public HttpMessageHandler Client(string? caPem, Func<string, string>? resolve) => new Handler(this, caPem, resolve);
+    public HttpMessageHandler CreateHandler(string? caPem, Func<string, string>? resolve) => new Handler(this, caPem, resolve);
 
     private static Task HangForever() => new TaskCompletionSource().Task;
 
@@ -89,9 +89,9 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
         Conditions.DropShardStatistics(request);
         var write = Write.Of(request, body);
-        if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
+        if (write is { IsAChange: true, IsRepetitive: false }) clock.LastChange = clock.Now;
         if (write is not null && runner?.TrySend(write) == false) await HangForever();
-        if (write is { IsRepeated: false } && runner?.WriteLatency is { } latency) await clock.Delay(latency, cancellation);
+        if (write is { IsRepetitive: false } && runner?.WriteLatency is { } latency) await clock.Delay(latency, cancellation);
 
         try
         {

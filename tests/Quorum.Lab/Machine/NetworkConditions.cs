@@ -106,7 +106,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
         Exchanges?.Add(new(OperationOf(request, body) ?? call, body.Length, bytesRead)
         {
             Node = isToANode ? request.RequestUri.Host : null,
-            ReadContent = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
+            ReadRequestText = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
         });
         if (!isToANode || TunnelRate is not { } rate || body.Length + bytesRead < MinDelayedBytes) return;
 
@@ -135,5 +135,5 @@ internal sealed record RecordedExchange(string Call, long BytesSent, long BytesR
     public string? Node { get; init; }
 
     /// <summary>The query and the body of a read. It is null for a write, whose body may hold a secret.</summary>
-    public string? ReadContent { get; init; }
+    public string? ReadRequestText { get; init; }
 }

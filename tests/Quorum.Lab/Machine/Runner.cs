@@ -30,7 +30,7 @@ internal sealed class Runner(int? diesAtWrite = null, bool lastWriteArrives = fa
     /// <summary>
     /// The name of a write or of its resource. The runner is killed at the first matching write, which still takes effect.
     /// </summary>
-    public string? DiesAfter { get; init; }
+    public string? DiesAfterWrite { get; init; }
 
     /// <summary>The delay before each write arrives, which gives other clients time to observe the state between writes.</summary>
     public TimeSpan? WriteLatency { get; init; }
@@ -49,7 +49,7 @@ internal sealed class Runner(int? diesAtWrite = null, bool lastWriteArrives = fa
     {
         BeforeEachWrite?.Invoke();
         Writes.Add(write);
-        if (DiesAfter is not null && (write.Name == DiesAfter || write.Resource == DiesAfter)) Kill();
+        if (DiesAfterWrite is not null && (write.Name == DiesAfterWrite || write.Resource == DiesAfterWrite)) Kill();
         if (Writes.Count - 1 != diesAtWrite) return true;
 
         Kill();

@@ -29,7 +29,7 @@ internal sealed partial record Write(string Name, string? Resource = null)
     /// Whether the call is one of many similar calls: a lock heartbeat, a write proof's document, or a change to a stack resource. A
     /// separate property test covers the stack's resources.
     /// </summary>
-    public bool IsRepeated => IsLockOperation || Resource is not null || Name.EndsWith("/_create/*", StringComparison.Ordinal);
+    public bool IsRepetitive => IsLockOperation || Resource is not null || Name.EndsWith("/_create/*", StringComparison.Ordinal);
 
     /// <returns>Null for a call that only reads.</returns>
     public static Write? Of(HttpRequestMessage request, byte[] body)

@@ -26,7 +26,7 @@ namespace Quorum.LocalCloud.Tests.CloudWatch;
 public sealed class CapacityTests : IAsyncLifetime
 {
     private const string Groups = """{ "hot": { "Roles": "master data_hot data_content ingest", "PerZone": 2, "VolumeSize": 500 } }""";
-    private const long Volume = 500L << 30;
+    private const long VolumeBytes = 500L << 30;
 
     private static readonly string[] Slots = [.. from zone in "abc" from number in "12" select $"es-hot-{zone}{number}"];
 
@@ -128,7 +128,7 @@ public sealed class CapacityTests : IAsyncLifetime
         World.Do(() =>
         {
             World.Set(new MetricStore());
-            foreach (var slot in Slots) nodes.Model.SetDisk(nodes.Node(slot)!.Volume, Volume, (long)(Volume * percent / 100));
+            foreach (var slot in Slots) nodes.Model.SetDisk(nodes.Node(slot)!.Volume, VolumeBytes, (long)(VolumeBytes * percent / 100));
         });
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         foreach (var slot in Slots)
@@ -138,7 +138,7 @@ public sealed class CapacityTests : IAsyncLifetime
                 MetricName = "DiskUsedBytes",
                 Dimensions = new[] { new { Name = "Cluster", Value = _settings.ClusterName }, new { Name = "Slot", Value = slot } },
                 Timestamp = now - hoursAgo * 3600,
-                Value = Volume * (percent - growthPerDay * hoursAgo / 24) / 100,
+                Value = VolumeBytes * (percent - growthPerDay * hoursAgo / 24) / 100,
             });
             var body = JsonSerializer.Serialize(new { Namespace = "Quorum", MetricData = data });
             using var http = _cloud.Signed(_settings.Region);

@@ -7,7 +7,7 @@ public sealed class MetricTests : IAsyncLifetime
 {
     private const int Hour = 3600, Day = 24 * Hour;
 
-    private readonly long _hour = DateTimeOffset.UtcNow.ToUnixTimeSeconds() / Hour * Hour;
+    private readonly long _hourStart = DateTimeOffset.UtcNow.ToUnixTimeSeconds() / Hour * Hour;
     private TestCloud _cloud = null!;
 
     public async ValueTask InitializeAsync() => _cloud = await TestCloud.StartAsync();
@@ -30,7 +30,7 @@ public sealed class MetricTests : IAsyncLifetime
         var first = await GetAsync(Query(), ""","MaxDatapoints":1""");
         var second = await GetAsync(Query(), $$""","MaxDatapoints":1,"NextToken":"{{first["NextToken"]}}" """);
         Assert.Equal(
-            [$"PartialData [{_hour - Hour}]", $"Complete [{_hour - 2 * Hour}]"],
+            [$"PartialData [{_hourStart - Hour}]", $"Complete [{_hourStart - 2 * Hour}]"],
             new[] { first, second }.Select(page => $"{Result(page)["StatusCode"]} {Result(page)["Timestamps"]!.ToJsonString()}"));
         Assert.Null(second["NextToken"]);
         // CloudWatch keeps one-minute data points for 15 days.
@@ -69,13 +69,14 @@ public sealed class MetricTests : IAsyncLifetime
     private static string Query(string id = "m", int period = Hour, string statistic = "Maximum") =>
         $$"""{"Id":"{{id}}","MetricStat":{"Metric":{"Namespace":"Q","MetricName":"Load"},"Period":{{period}},"Stat":"{{statistic}}"} }""";
 
-    private string Datum(int seconds, string members) => $$"""{"MetricName":"Load","Timestamp":{{_hour + seconds}},{{members}}}""";
+    private string Datum(int seconds, string members) => $$"""{"MetricName":"Load","Timestamp":{{_hourStart + seconds}},{{members}}}""";
 
     private Task<JsonObject> PutAsync(params string[] data) =>
         CallAsync("PutMetricData", $$"""{"Namespace":"Q","MetricData":[{{string.Join(',', data)}}]}""");
 
     private Task<JsonObject> GetAsync(string queries, string extra = "", int days = 1) => CallAsync(
-        "GetMetricData", $$"""{"StartTime":{{_hour - days * Day}},"EndTime":{{_hour}},"MetricDataQueries":[{{queries}}]{{extra}}}""");
+        "GetMetricData",
+        $$"""{"StartTime":{{_hourStart - days * Day}},"EndTime":{{_hourStart}},"MetricDataQueries":[{{queries}}]{{extra}}}""");
 
     private async Task<JsonObject> CallAsync(string operation, string body) =>
         (await TestCloud.CallAsync(_cloud.Http, $"GraniteServiceVersion20100801.{operation}", body)).Answer;

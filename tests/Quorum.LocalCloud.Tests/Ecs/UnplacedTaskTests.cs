@@ -29,10 +29,10 @@ public sealed class UnplacedTaskTests
         var adapter = new EcsAdapter(ecs.Client, Graphs.Cluster, new(logs, "/quorum/test", SystemClock.Instance), SystemClock.Instance);
         var goal = new Goal(Graphs.Cluster, [new RollSlot("es-b1", "b", Roles.Parse([]), null, "", ElasticsearchVersion.Unknown)]);
 
-        string? output = null;
+        string? reason = null;
         await TestCloud.UntilAsync(
-            async () => (output = (await adapter.ReadAsync(goal, default)).Slots[0].Unplaced) is not null, "a reason");
+            async () => (reason = (await adapter.ReadAsync(goal, default)).Slots[0].Unplaced) is not null, "a reason");
 
-        Assert.EndsWith(why, output);
+        Assert.EndsWith(why, reason);
     }
 }

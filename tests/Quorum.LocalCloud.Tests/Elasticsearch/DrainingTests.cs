@@ -34,14 +34,15 @@ public sealed class DrainingTests
     public async Task Removal_ThenAWriteAndACrash_LeavesTheDocumentsOnTheOtherNodeOnly()
     {
         string[] names = ["es-a1", "es-b1"];
-        string folder, old;
+        string folder, drainedNode;
         await using (var first = await new SimulatedCluster(names) { KeepFolder = true }.StartAllAsync())
         {
             folder = first.Folder;
             await first.PutAsync("es-a1", "books", """{"settings":{"number_of_replicas":0}}""");
             await first.PutAsync("es-a1", "books/_doc/1", "{}");
-            old = (await first.GetAsync("es-a1", "_cat/shards?h=node")).Text.Trim();
-            await first.PutAsync("es-a1", $"_nodes/{first.Runtime.Node(old)!.Id}/shutdown", """{"type":"remove","reason":"test"}""");
+            drainedNode = (await first.GetAsync("es-a1", "_cat/shards?h=node")).Text.Trim();
+            await first.PutAsync(
+                "es-a1", $"_nodes/{first.Runtime.Node(drainedNode)!.Id}/shutdown", """{"type":"remove","reason":"test"}""");
             await first.GetAsync("es-a1", "_cluster/health?wait_for_no_relocating_shards=true");
             await first.PutAsync("es-a1", "books/_doc/2", "{}");
         }
@@ -49,6 +50,6 @@ public sealed class DrainingTests
         await using var second = await new SimulatedCluster(names, folder) { Bootstrap = false }.StartAllAsync();
         await second.GreenAsync("es-a1");
         Assert.Equal(2, (int)(await second.GetAsync("es-a1", "books/_count")).Json!["count"]!);
-        Assert.Empty(Directory.GetFiles(Path.Combine(folder, "volumes", old), "*.log", SearchOption.AllDirectories));
+        Assert.Empty(Directory.GetFiles(Path.Combine(folder, "volumes", drainedNode), "*.log", SearchOption.AllDirectories));
     }
 }

@@ -7,20 +7,20 @@ namespace Quorum.LocalCloud.Tests.Elasticsearch;
 /// <summary>Tests permissions on simulated nodes. The end-to-end test <c>parity</c> checks the same rules on a real node.</summary>
 public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<SecuredCluster>
 {
-    private const string ReadsAll = """{"indices":[{"names":"*","privileges":["read","view_index_metadata"]}]}""";
+    private const string ReadAllRole = """{"indices":[{"names":"*","privileges":["read","view_index_metadata"]}]}""";
     private const string ShopOwnerRole = """{"indices":[{"names":"shop","privileges":["all"]}]}""";
-    private const string Monitors = """{"cluster":["monitor"]}""";
+    private const string MonitorRole = """{"cluster":["monitor"]}""";
     private const string NotModelled = "not modelled by the embedded Elasticsearch";
 
     [Theory]
-    [InlineData(ReadsAll, "GET /.security-7/_search", 403, "on restricted indices [.security-7]")]
+    [InlineData(ReadAllRole, "GET /.security-7/_search", 403, "on restricted indices [.security-7]")]
     [InlineData(ShopOwnerRole, "GET /shop,.tasks,billing/_count", 403, "on indices [billing] and restricted indices [.tasks]")]
     [InlineData("superuser", "GET /.kibana_1/_doc/1", 200, "found")]
     [InlineData("superuser", "DELETE /.kibana_1", 403, "indices:admin/delete")]
     [InlineData("superuser", "PUT /.security-7", 403, "indices:admin/create")]
     [InlineData("viewer", "GET /shop/_count", 200, "count")]
     [InlineData("viewer", "GET /.dotted/_count", 403, "on indices [.dotted]")]
-    [InlineData(Monitors, "GET /_index_template", 200, "index_templates")]
+    [InlineData(MonitorRole, "GET /_index_template", 200, "index_templates")]
     [InlineData("""{"indices":[{"names":"*","privileges":["view_index_metadata"]}]}""", "GET /_resolve/index/shop", 200, "shop")]
     [InlineData("""{"indices":[{"names":"/sh(o|i)p/","privileges":["read"]}]}""", "GET /shop/_count", 200, "count")]
     [InlineData(ShopOwnerRole, "GET /_cat/recovery", 200, "shop")]
@@ -44,9 +44,9 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData(ShopOwnerRole, "/_settings", "shop")]
     [InlineData(ShopOwnerRole, "/bill*/_settings", "")]
     [InlineData("viewer", "/_settings", "billing shop")]
-    [InlineData(ReadsAll, "/_settings", ".dotted billing shop")]
-    [InlineData(ReadsAll, "/*,-shop,-.*/_settings", "billing")]
-    [InlineData(ReadsAll, "/_settings?expand_wildcards=all", ".dotted billing hidden shop")]
+    [InlineData(ReadAllRole, "/_settings", ".dotted billing shop")]
+    [InlineData(ReadAllRole, "/*,-shop,-.*/_settings", "billing")]
+    [InlineData(ReadAllRole, "/_settings?expand_wildcards=all", ".dotted billing hidden shop")]
     [InlineData("superuser", "/.*/_settings", ".dotted .kibana_1")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Wildcard_WithARole_ExpandsToThePermittedIndices(string role, string target, string indices)
@@ -96,7 +96,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     }
 
     [Theory]
-    [InlineData(Monitors, Elastic, 403)]
+    [InlineData(MonitorRole, Elastic, 403)]
     [InlineData("superuser", "no-such-user", 403)]
     [InlineData("superuser", "", 401)]
     public async Task RunAs_WithoutThePermissionOrTheUser_IsRefused(string role, string other, int status)

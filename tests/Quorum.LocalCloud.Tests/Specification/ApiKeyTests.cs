@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Tests.Specification;
 /// <summary>Tests API keys on simulated nodes. Each expected response comes from a real Elasticsearch 8.19.21 node.</summary>
 public sealed class ApiKeyTests : IAsyncLifetime
 {
-    private const string Keys = "/_security/api_key", Owner = "owner";
+    private const string KeysPath = "/_security/api_key", Owner = "owner";
 
     private readonly RecordedCluster _cluster = new(ApiSpecification.Version8);
     private HttpMessageInvoker _owner = null!;
@@ -40,8 +40,8 @@ public sealed class ApiKeyTests : IAsyncLifetime
         await LetOwnerReadAsync("films");
         Assert.Equal((200, 403), await SearchStatusesAsync(key));
 
-        Assert.Equal(404, await StatusAsync($"PUT {Keys}/{id} {{}}"));
-        Assert.Equal(200, await StatusAsync($"PUT {Keys}/{id} {{}}", _owner));
+        Assert.Equal(404, await StatusAsync($"PUT {KeysPath}/{id} {{}}"));
+        Assert.Equal(200, await StatusAsync($"PUT {KeysPath}/{id} {{}}", _owner));
         Assert.Equal((403, 200), await SearchStatusesAsync(key));
 
         await _cluster.Client.DeleteUserAsync(Owner, default);
@@ -61,38 +61,38 @@ public sealed class ApiKeyTests : IAsyncLifetime
         (int Status, HttpMessageInvoker? Login, string Request)[] expected =
         [
             (403, unprivilegedKey, "GET /"),
-            (200, unprivilegedKey, $"GET {Keys}?id={unprivilegedId}"),
-            (403, unprivilegedKey, $"GET {Keys}?owner=true"),
+            (200, unprivilegedKey, $"GET {KeysPath}?id={unprivilegedId}"),
+            (403, unprivilegedKey, $"GET {KeysPath}?owner=true"),
             (400, unprivilegedKey, "GET /_security/user/_privileges"),
-            (403, unprivilegedKey, $$"""DELETE {{Keys}} {"ids":["{{unprivilegedId}}"],"owner":true}"""),
+            (403, unprivilegedKey, $$"""DELETE {{KeysPath}} {"ids":["{{unprivilegedId}}"],"owner":true}"""),
             (403, unprivilegedKey, """POST /_security/user/elastic/_password {"password":"another-one"}"""),
             (401, expired, "GET /"),
-            (400, null, $"PUT {Keys}/{expiredId} {{}}"),
+            (400, null, $"PUT {KeysPath}/{expiredId} {{}}"),
             (401, _cluster.LogInWithKey("xx!"), "GET /"),
             (401, _cluster.LogInWithKey(Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:wrong"))), "GET /"),
-            (400, key, $$"""POST {{Keys}} {"name":"derived"}"""),
-            (200, key, $$$$"""POST {{{{Keys}}}} {"name":"derived","role_descriptors":{"none":{}} }"""),
-            (400, key, $"PUT {Keys}/{id} {{}}"),
-            (403, _owner, $"GET {Keys}"),
-            (403, _owner, $"GET {Keys}?username={Owner}"),
-            (200, _owner, $"GET {Keys}?owner=true"),
-            (403, _owner, $$"""DELETE {{Keys}} {"ids":["{{id}}"]}"""),
-            (404, null, $"GET {Keys}?id=unknown"),
-            (200, null, $"GET {Keys}?name=unknown"),
-            (400, null, $"GET {Keys}?username={Owner}&id={id}"),
-            (400, null, $"POST {Keys} {{}}"),
-            (400, null, $$"""POST {{Keys}} {"name":"_x"}"""),
-            (400, null, $$"""POST {{Keys}} {"name":"x","expiration":"9"}"""),
-            (400, null, $$"""POST {{Keys}} {"name":"x","metadata":{"_a":1} }"""),
-            (400, null, $$"""POST {{Keys}} {"name":"x","role_descriptors":{"r":{"cluster":["nope"]} } }"""),
-            (400, null, $$"""POST {{Keys}} {"name":"x","role_descriptors":{"r":{"metadata":{"_reserved":true} } } }"""),
-            (400, null, $$"""POST {{Keys}} {"name":"x","role_descriptors":{"r":{"foo":1} } }"""),
-            (400, null, $"DELETE {Keys} {{}}"),
-            (400, null, $$"""DELETE {{Keys}} {"ids":[]}"""),
-            (200, null, $$"""DELETE {{Keys}} {"ids":["unknown"]}"""),
-            (200, _owner, $$"""DELETE {{Keys}} {"ids":["{{id}}"],"owner":true}"""),
+            (400, key, $$"""POST {{KeysPath}} {"name":"derived"}"""),
+            (200, key, $$$$"""POST {{{{KeysPath}}}} {"name":"derived","role_descriptors":{"none":{}} }"""),
+            (400, key, $"PUT {KeysPath}/{id} {{}}"),
+            (403, _owner, $"GET {KeysPath}"),
+            (403, _owner, $"GET {KeysPath}?username={Owner}"),
+            (200, _owner, $"GET {KeysPath}?owner=true"),
+            (403, _owner, $$"""DELETE {{KeysPath}} {"ids":["{{id}}"]}"""),
+            (404, null, $"GET {KeysPath}?id=unknown"),
+            (200, null, $"GET {KeysPath}?name=unknown"),
+            (400, null, $"GET {KeysPath}?username={Owner}&id={id}"),
+            (400, null, $"POST {KeysPath} {{}}"),
+            (400, null, $$"""POST {{KeysPath}} {"name":"_x"}"""),
+            (400, null, $$"""POST {{KeysPath}} {"name":"x","expiration":"9"}"""),
+            (400, null, $$"""POST {{KeysPath}} {"name":"x","metadata":{"_a":1} }"""),
+            (400, null, $$"""POST {{KeysPath}} {"name":"x","role_descriptors":{"r":{"cluster":["nope"]} } }"""),
+            (400, null, $$"""POST {{KeysPath}} {"name":"x","role_descriptors":{"r":{"metadata":{"_reserved":true} } } }"""),
+            (400, null, $$"""POST {{KeysPath}} {"name":"x","role_descriptors":{"r":{"foo":1} } }"""),
+            (400, null, $"DELETE {KeysPath} {{}}"),
+            (400, null, $$"""DELETE {{KeysPath}} {"ids":[]}"""),
+            (200, null, $$"""DELETE {{KeysPath}} {"ids":["unknown"]}"""),
+            (200, _owner, $$"""DELETE {{KeysPath}} {"ids":["{{id}}"],"owner":true}"""),
             (401, key, "GET /"),
-            (400, _owner, $"PUT {Keys}/{id} {{}}"),
+            (400, _owner, $"PUT {KeysPath}/{id} {{}}"),
         ];
 
         foreach (var (status, login, request) in expected) Assert.Equal((request, status), (request, await StatusAsync(request, login)));
@@ -104,7 +104,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
 
     private async Task<(string Id, HttpMessageInvoker Login)> CreateKeyAsync(string body, HttpMessageInvoker? owner = null)
     {
-        var answer = await _cluster.SendAsync("POST", Keys, body, owner);
+        var answer = await _cluster.SendAsync("POST", KeysPath, body, owner);
         Assert.True(answer.Status == 200, answer.Text);
 
         var key = JsonNode.Parse(answer.Text)!;

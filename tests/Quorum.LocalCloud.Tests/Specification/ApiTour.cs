@@ -19,7 +19,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     /// <summary>The source text of each client call that sent at least one request.</summary>
-    public List<string> Calls { get; } = [];
+    public List<string> CallTexts { get; } = [];
 
     public List<RecordedCall> Recorded { get; } = [];
 
@@ -298,7 +298,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
     {
         var before = cluster.Exchanges.Count;
         await call();
-        if (cluster.Exchanges.Count > before) Calls.Add(text);
+        if (cluster.Exchanges.Count > before) CallTexts.Add(text);
         Recorded.Add(new(text, call, [.. cluster.Exchanges.Skip(before)]));
     }
 }

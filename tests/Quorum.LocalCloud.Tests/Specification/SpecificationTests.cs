@@ -59,7 +59,8 @@ public sealed class SpecificationTests(ITestOutputHelper output)
             $"{version}: {cluster.Exchanges.Count} exchanges, {methods.Count} methods, {routes.Count} routes, {differences.Count} remarks");
         string[] problems =
         [
-            .. methods.Where(name => !tour.Calls.Exists(call => call.Contains($"Client.{name}("))).Select(name => $"not called: {name}"),
+            .. methods.Where(name => !tour.CallTexts.Exists(call => call.Contains($"Client.{name}(")))
+                .Select(name => $"not called: {name}"),
             .. routes.Except(answered).Select(route => $"not answered: {route}"),
             .. differences.Except(known).Order(StringComparer.Ordinal).Select(difference => $"new remark: {difference}"),
             .. known.Except(differences).Select(difference => $"no longer so: {difference}"),

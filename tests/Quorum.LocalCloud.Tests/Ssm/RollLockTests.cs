@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Tests.Ssm;
 /// <summary>Tests the cluster's lock in SSM Parameter Store.</summary>
 public sealed class RollLockTests : IAsyncLifetime
 {
-    private const string Name = "/quorum/q/roll/lock";
+    private const string LockParameter = "/quorum/q/roll/lock";
     private static readonly LockOwner Ann = new("Ann", "a"), Bob = new("Bob", "b"), Eve = new("Eve", "e");
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero), Later = Start.AddHours(1);
     private TestCloud _cloud = null!;
@@ -27,7 +27,7 @@ public sealed class RollLockTests : IAsyncLifetime
         Assert.True(await AcquireAsync(Eve, Later));
         await Store.ForgetClusterAsync(default);
         Assert.True(await AcquireAsync(Ann, Later));
-        Assert.Equal(6, (await _ssm.GetParameterAsync(new() { Name = Name })).Parameter.Version);
+        Assert.Equal(6, (await _ssm.GetParameterAsync(new() { Name = LockParameter })).Parameter.Version);
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class RollLockTests : IAsyncLifetime
     public async Task Acquire_HolderHasExitedOnThisMachine_NeedsNoWait()
     {
         await AcquireAsync(Eve, Start);
-        var written = (await _ssm.GetParameterAsync(new() { Name = Name })).Parameter.Value;
+        var written = (await _ssm.GetParameterAsync(new() { Name = LockParameter })).Parameter.Value;
         await PutAsync(written.Replace($"\"process\":{Environment.ProcessId}", "\"process\":99999999", StringComparison.Ordinal));
         Assert.True(await AcquireAsync(Ann, Start));
     }
@@ -90,9 +90,9 @@ public sealed class RollLockTests : IAsyncLifetime
     public async Task Parameter_CreatedRightAfterItsDeletion_IsReportedInTheLog()
     {
         await PutAsync("1");
-        await _ssm.DeleteParameterAsync(new() { Name = Name });
+        await _ssm.DeleteParameterAsync(new() { Name = LockParameter });
         await PutAsync("2");
-        Assert.Contains($"{Name} was created again too soon", _cloud.Read("log.txt"));
+        Assert.Contains($"{LockParameter} was created again too soon", _cloud.Read("log.txt"));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class RollLockTests : IAsyncLifetime
         (await Store.AcquireAsync(owner, now, Policy.Default.Lock.Expiry, default)).Held;
 
     private Task<PutParameterResponse> PutAsync(string value) =>
-        _ssm.PutParameterAsync(new() { Name = Name, Value = value, Type = ParameterType.String, Overwrite = true });
+        _ssm.PutParameterAsync(new() { Name = LockParameter, Value = value, Type = ParameterType.String, Overwrite = true });
 
     private sealed class InterceptingSsmClient(TestCloud cloud)
         : AmazonSimpleSystemsManagementClient(cloud.Key, cloud.Config<AmazonSimpleSystemsManagementConfig>())

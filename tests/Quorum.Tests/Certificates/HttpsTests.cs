@@ -7,7 +7,7 @@ namespace Quorum.Tests.Certificates;
 /// <summary>Tests which certificate the nodes present on port 9200, and that clients get a new CA before the nodes use it.</summary>
 public sealed class HttpsTests : IAsyncLifetime
 {
-    private const string Source = "/quorum/q/https";
+    private const string SourceParameter = "/quorum/q/https";
     private static readonly string[] Hosts = ["*.q.internal", Sample.Infra.LoadBalancerDnsName!, "127.70.1.11"];
 
     private readonly TeamCa _ca = new();
@@ -61,7 +61,7 @@ public sealed class HttpsTests : IAsyncLifetime
         // Restarted applications cannot have the new CA yet, because this run is the first to publish it.
         Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync(clientsRestarted: true));
         Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync());
-        Assert.Equal((_ca.Root, null), (TrustedCas.Https, State.Https));
+        Assert.Equal((_ca.Root, null), (TrustedCas.HttpsCas, State.Https));
         Assert.Equal(HttpsChange.Switched, await ApplyAsync(clientsRestarted: true));
         Assert.Equal(HttpsChange.None, await ApplyAsync());
 
@@ -102,7 +102,7 @@ public sealed class HttpsTests : IAsyncLifetime
 
         Assert.NotNull(await RotateAsync(clientsRestarted: false));
 
-        Assert.Equal(_ca.Root, TrustedCas.Https);
+        Assert.Equal(_ca.Root, TrustedCas.HttpsCas);
         Assert.Equal(
             [Sample.Names.HttpsCa(State.Https!), Sample.Names.HttpsCertificate(State.Https!), Sample.Names.HttpsKey(State.Https!)],
             _ssm.Parameters.Keys.Where(name => name.Contains("/tls/https/", StringComparison.Ordinal)));
@@ -110,9 +110,10 @@ public sealed class HttpsTests : IAsyncLifetime
 
     private Task<bool> AddApplicationAsync() => _store.WriteSecretAsync(Sample.Names.Login("shop"), "shop-a:password", false, default);
 
-    private Task<bool> StoreAsync(string[] parts) => _store.WriteSecretAsync(Source, string.Join("\r\n", parts), overwrite: true, default);
+    private Task<bool> StoreAsync(string[] parts) =>
+        _store.WriteSecretAsync(SourceParameter, string.Join("\r\n", parts), overwrite: true, default);
 
-    private Task<HttpsChange> ApplyAsync(bool clientsRestarted = false, string source = Source) =>
+    private Task<HttpsChange> ApplyAsync(bool clientsRestarted = false, string source = SourceParameter) =>
         new HttpsChoice(_store, Sample.Names, Sample.Infra, SystemClock.Instance).ApplyAsync(source, clientsRestarted, default);
 
     private Task<DateTimeOffset?> RotateAsync(bool clientsRestarted) =>

@@ -12,7 +12,7 @@ namespace Quorum.Tests.Declarations;
 /// </summary>
 public sealed class SynonymSetTests
 {
-    private static readonly Id Words = new(Kind.Synonyms, "words");
+    private static readonly Id SetId = new(Kind.Synonyms, "words");
 
     private string _stored = "";
 
@@ -28,7 +28,7 @@ public sealed class SynonymSetTests
     {
         var client = new ElasticsearchClient(
             new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });
-        var change = new Change(Verb.Update, Words, SetOf("tv, broken"), SetOf("tv, television"), LastApplied: null);
+        var change = new Change(Verb.Update, SetId, SetOf("tv, broken"), SetOf("tv, television"), LastApplied: null);
         var applier = new Applier(client, client, new(null!, null!, client));
 
         var refused = await Assert.ThrowsAsync<StageException>(() => applier.ApplyAsync(new([change], []), default));
@@ -62,12 +62,12 @@ public sealed class SynonymSetTests
 
     private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (request.RequestUri!.AbsolutePath != Words.Path) return new() { Content = new StringContent("{}") };
+        if (request.RequestUri!.AbsolutePath != SetId.Path) return new() { Content = new StringContent("{}") };
 
         _stored = await request.Content!.ReadAsStringAsync(cancellationToken);
         var failed = _stored.Contains("broken") ? 1 : 0;
         return new() { Content = new StringContent($$"""{"reload_analyzers_details":{"_shards":{"total":2,"failed":{{failed}} } } }""") };
     }
 
-    private static Definition SetOf(string rule) => new(Words, JsonNode.Parse($$"""{"synonyms_set":[{"synonyms":"{{rule}}"}]}""")!);
+    private static Definition SetOf(string rule) => new(SetId, JsonNode.Parse($$"""{"synonyms_set":[{"synonyms":"{{rule}}"}]}""")!);
 }

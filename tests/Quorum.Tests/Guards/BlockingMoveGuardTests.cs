@@ -11,7 +11,7 @@ public sealed class BlockingMoveGuardTests
     private const int Sender = 0, Restarted = 2, Other = 4;
 
     private static readonly Goal Goal = Make.Goal(3, 2);
-    private static readonly CopyView Missing = new(ClusterSnapshot.Nowhere, false, CopyState.Unassigned, false);
+    private static readonly CopyView UnassignedCopy = new(ClusterSnapshot.Nowhere, false, CopyState.Unassigned, false);
     private static readonly ShardView Waiting = WaitingShard(Sender);
     private static readonly ShardView[] MovesOfTheSender = [Moving("a", Sender, 3), Moving("b", Sender, 5)];
     private static readonly Observation BeforeAStop = Make.Calm(Goal, memory: memory => memory with { LastActionAt = default });
@@ -25,7 +25,7 @@ public sealed class BlockingMoveGuardTests
     [Fact]
     public void Shard_IsAwaitedOnlyIfItLacksAReplicaOfAStartedPrimary()
     {
-        var withoutPrimary = new ShardView("red", 0, [new(Sender, true, CopyState.Initializing, true), Missing]);
+        var withoutPrimary = new ShardView("red", 0, [new(Sender, true, CopyState.Initializing, true), UnassignedCopy]);
         var cluster = BeforeAStop.Cluster with { Shards = [Make.Shard("complete", 0, 0, 2), withoutPrimary, Waiting] };
 
         var awaited = BlockingMoves.AwaitedShards(new(BeforeAStop with { Cluster = cluster }, Goal, Policy.Default));
@@ -87,7 +87,7 @@ public sealed class BlockingMoveGuardTests
         Assert.Empty(BlockingIndices(observed, [WaitingShard(slot), Moving("c", slot, Other), .. foreignMoves], goal));
     }
 
-    private static ShardView WaitingShard(int primary) => new("waiting", 0, [new(primary, true, CopyState.Started, true), Missing]);
+    private static ShardView WaitingShard(int primary) => new("waiting", 0, [new(primary, true, CopyState.Started, true), UnassignedCopy]);
 
     private static ShardView Moving(string index, int source, int target) =>
         new(index, 0, [new(source, true, CopyState.Relocating, true) { Target = target }]);

@@ -36,7 +36,7 @@ public sealed class DeploymentGuardTests
     };
 
     private static readonly ForeignChanges NoRemovals = new(new("it is behind", "pull"), []);
-    private static readonly ForeignChanges TwoUsers = NoRemovals with { Removals = [new("disable", "ada"), new("disable", "bob")] };
+    private static readonly ForeignChanges TwoUserRemovals = NoRemovals with { Removals = [new("disable", "ada"), new("disable", "bob")] };
 
     [Theory]
     [InlineData(null, null, true, true)]
@@ -47,7 +47,7 @@ public sealed class DeploymentGuardTests
     {
         var policy = new RemovalPolicy(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
 
-        Assert.Equal(isRefused, policy.Refusal([NoRemovals, TwoUsers with { AffectsStack = isStackChange }]) is not null);
+        Assert.Equal(isRefused, policy.Refusal([NoRemovals, TwoUserRemovals with { AffectsStack = isStackChange }]) is not null);
     }
 
     [Fact]
@@ -57,9 +57,9 @@ public sealed class DeploymentGuardTests
         HashSet<string> first = ["disable ada"];
         HashSet<string> bothRemovals = ["disable ada", "disable bob"];
 
-        Assert.Null(policy.RefusalBeforeApply([TwoUsers], bothRemovals));
-        Assert.NotNull(policy.RefusalBeforeApply([TwoUsers], first));
-        Assert.NotNull(policy.RefusalBeforeApply([TwoUsers, NoRemovals with { IsClusterUnreadable = true }], bothRemovals));
+        Assert.Null(policy.RefusalBeforeApply([TwoUserRemovals], bothRemovals));
+        Assert.NotNull(policy.RefusalBeforeApply([TwoUserRemovals], first));
+        Assert.NotNull(policy.RefusalBeforeApply([TwoUserRemovals, NoRemovals with { IsClusterUnreadable = true }], bothRemovals));
     }
 
     [Theory]

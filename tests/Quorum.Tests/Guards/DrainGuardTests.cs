@@ -11,14 +11,14 @@ public sealed class DrainGuardTests
 
     private static readonly Goal Goal = Make.Goal(3, 2);
     private static readonly Observation Stable = Make.Calm(Goal);
-    private static readonly Dictionary<string, string> None = [];
+    private static readonly Dictionary<string, string> NoSettings = [];
 
     [Fact]
     public void Exclusion_WithoutOtherFilters_IsWrittenOnceAndWithoutAStamp()
     {
         var names = RemovalMarks.WithOwnerMarker("es-a1");
 
-        var write = Assert.Single(new Exclusions(None, None).WritesFor(names));
+        var write = Assert.Single(new Exclusions(NoSettings, NoSettings).WritesFor(names));
 
         Assert.Equal(string.Join(',', names), write[Exclusions.NameSetting]);
         Assert.Empty(ExclusionsAfter(write).WritesFor(names, isForced: true));
@@ -37,10 +37,10 @@ public sealed class DrainGuardTests
     [Fact]
     public void Marks_AreAttributedOnlyToTheirOwnSlots()
     {
-        var own = new ShutdownRecord("n0", 0, "remove", RemovalMarks.Reason("es-a1"));
+        var own = new ShutdownRecord("n0", 0, "remove", RemovalMarks.ShutdownReasonFor("es-a1"));
         var cluster = Stable.Cluster with
         {
-            ShutdownRecords = [own, new("n1", 1, "remove", RemovalMarks.Reason("es-a2")), new("n2", 2, "remove", "by hand")],
+            ShutdownRecords = [own, new("n1", 1, "remove", RemovalMarks.ShutdownReasonFor("es-a2")), new("n2", 2, "remove", "by hand")],
             StuckSettings =
             [
                 $"{Exclusions.NameSetting}="
@@ -69,5 +69,5 @@ public sealed class DrainGuardTests
     }
 
     private static Exclusions ExclusionsAfter(Dictionary<string, string?> write) =>
-        new(write.ToDictionary(each => each.Key, each => each.Value!), None);
+        new(write.ToDictionary(each => each.Key, each => each.Value!), NoSettings);
 }

@@ -15,7 +15,7 @@ public sealed class FinalComparisonGuardTests
         ShardOrigin[] origins = [new("films", 0, "snapshot", "older", 1, 1)];
         var node = new StubHandler(_ => StubHandler.Response(JsonSerializer.Serialize(shards, JsonSerializerOptions.Web)));
         var client = new ElasticsearchClient(new(node), [new("http://node.test")], LongTimeouts.Client);
-        var request = new MoveRequest("old/", ["*"], [], null, null, IsLast: true);
+        var request = new MoveRequest("old/", ["*"], [], null, null, IsFinalRound: true);
         var target = RestorePlanTests.CreateTarget("books", "8.17.2");
         var plan = new MovePlan(request, "old", new("saved", "SUCCESS", []), target, shards.ToLookup(shard => shard.Index));
         var comparison = new FinalComparison(client, plan, origins.ToLookup(origin => origin.Index), default);

@@ -11,12 +11,12 @@ public sealed class HeldIndexResumeTests
     private const string RollsOverAndDeletes = """{"hot":{"actions":{"rollover":{}}},"delete":{"actions":{"delete":{}}}}""";
 
     private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddDays(10);
-    private static readonly LifecycleMark Managed = new() { Policy = "logs" };
+    private static readonly LifecycleMark ManagedMark = new() { Policy = "logs" };
 
     [Fact]
     public void Index_WithoutAPolicy_LosesItsSavedProgress()
     {
-        var held = Held(LifecycleMark.Blank, phases: null, new("warm", "complete"));
+        var held = CreateHeldIndex(LifecycleMark.Blank, phases: null, new("warm", "complete"));
 
         Assert.True(held.LosesProgress);
     }
@@ -24,7 +24,7 @@ public sealed class HeldIndexResumeTests
     [Fact]
     public void FormerWriteIndex_WhosePolicyHasNoRollover_KeepsItsAgeFromItsCreation()
     {
-        var held = Held(Managed, "{}", IlmProgress.None) with { Position = SeriesPosition.RolledOver };
+        var held = CreateHeldIndex(ManagedMark, "{}", IlmProgress.None) with { Position = SeriesPosition.RolledOver };
 
         var settings = held.ResumeSettings();
 
@@ -38,9 +38,9 @@ public sealed class HeldIndexResumeTests
     [InlineData(null, true, null)]
     public void Index_WhosePolicyBeginsAgain_KeepsItsDateUnlessItAwaitsARollover(string? phases, bool isWriteIndex, string? origin)
     {
-        var mark = Managed with { IsRecorded = true, RolloverAlias = "logs", Date = 5 };
+        var mark = ManagedMark with { IsRecorded = true, RolloverAlias = "logs", Date = 5 };
         var position = isWriteIndex ? SeriesPosition.WriteIndex : SeriesPosition.Outside;
-        var held = Held(mark, phases, IlmProgress.None) with { Position = position };
+        var held = CreateHeldIndex(mark, phases, IlmProgress.None) with { Position = position };
 
         Assert.Equal(origin, (string?)held.ResumeSettings()[IlmSettings.OriginSetting]);
     }
@@ -50,7 +50,7 @@ public sealed class HeldIndexResumeTests
     {
         var progress = new IlmProgress("warm", "complete", Now.ToUnixTimeMilliseconds());
 
-        var held = Held(Managed, DeletesSoon, progress, ("index.lifecycle.parse_origination_date", "true"));
+        var held = CreateHeldIndex(ManagedMark, DeletesSoon, progress, ("index.lifecycle.parse_origination_date", "true"));
 
         Assert.False(held.LosesPolicy);
     }
@@ -58,7 +58,7 @@ public sealed class HeldIndexResumeTests
     [Fact]
     public void SkipSetting_OfTheHold_IsRemoved()
     {
-        var settings = Held(Managed, "{}", IlmProgress.None, (IlmSettings.SkipSetting, "true")).ResumeSettings();
+        var settings = CreateHeldIndex(ManagedMark, "{}", IlmProgress.None, (IlmSettings.SkipSetting, "true")).ResumeSettings();
 
         Assert.True(settings.ContainsKey(IlmSettings.SkipSetting));
         Assert.Null(settings[IlmSettings.SkipSetting]);
@@ -68,7 +68,8 @@ public sealed class HeldIndexResumeTests
     public void Index_ThatLosesItsPolicyBetweenPhases_KeepsItsRolloverSettings()
     {
         var progress = new IlmProgress("warm", "complete", Date: 0);
-        var held = Held(Managed, DeletesSoon, progress, (IlmSettings.RolloverAlias, "logs"), (IlmSettings.IndexingComplete, "true"));
+        var held = CreateHeldIndex(
+            ManagedMark, DeletesSoon, progress, (IlmSettings.RolloverAlias, "logs"), (IlmSettings.IndexingComplete, "true"));
 
         var settings = held.ResumeSettings();
 
@@ -80,7 +81,7 @@ public sealed class HeldIndexResumeTests
     [Fact]
     public void FormerWriteIndex_ThatLosesItsPolicy_IsNotNewlyMarkedAsComplete()
     {
-        var held = Held(Managed, RollsOverAndDeletes, IlmProgress.None) with { Position = SeriesPosition.RolledOver };
+        var held = CreateHeldIndex(ManagedMark, RollsOverAndDeletes, IlmProgress.None) with { Position = SeriesPosition.RolledOver };
 
         Assert.True(held.LosesPolicy);
         Assert.Null(held.ResumeSettings()[IlmSettings.IndexingComplete]);
@@ -89,12 +90,13 @@ public sealed class HeldIndexResumeTests
     [Fact]
     public void RecordedMark_AfterTheIndexHasLostItsSettings_StaysComplete()
     {
-        var mark = Managed with { IsRecorded = true, RolloverAlias = "logs", IsIndexingComplete = true, Origin = "5" };
+        var mark = ManagedMark with { IsRecorded = true, RolloverAlias = "logs", IsIndexingComplete = true, Origin = "5" };
 
-        Assert.Equal(mark, Held(mark, "{}", IlmProgress.None).Mark);
+        Assert.Equal(mark, CreateHeldIndex(mark, "{}", IlmProgress.None).Mark);
     }
 
-    private static HeldIndex Held(LifecycleMark mark, string? phases, IlmProgress progress, params (string Name, string Value)[] others)
+    private static HeldIndex CreateHeldIndex(
+        LifecycleMark mark, string? phases, IlmProgress progress, params (string Name, string Value)[] others)
     {
         var settings = others.ToDictionary();
         settings[LifecycleMark.Setting] = $"{mark}";

@@ -13,7 +13,7 @@ namespace Quorum.Tests.Guards;
 /// <summary>Tests single steps of the repair of <c>books</c>, which has one shard.</summary>
 public sealed class RepairStepGuardTests
 {
-    private const string Copy = "quorum-refill-books";
+    private const string RestoredCopy = "quorum-refill-books";
 
     private readonly RepairStore _store = new(InMemorySsm.Make().Client, "/prod", "uuid");
     private readonly Dictionary<string, string> _settings = new() { ["index.uuid"] = "first" };
@@ -34,7 +34,7 @@ public sealed class RepairStepGuardTests
         var refusal = await Assert.ThrowsAsync<StageException>(() => NewRepair().PrepareAsync(Damaged, default));
 
         Assert.Contains("have changed since the repair was planned", refusal.Message);
-        Assert.Equal($"DELETE /{Copy}", _writes[0].Call);
+        Assert.Equal($"DELETE /{RestoredCopy}", _writes[0].Call);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class RepairStepGuardTests
         var repair = new UnfinishedRepair("books", "nightly", [0])
         {
             Before = new("first", null, WasClosed: false, RefusedWrites: false),
-            Replacement = new("proved", Copy, Copy),
+            Replacement = new("proved", RestoredCopy, RestoredCopy),
         };
         return _store.SaveAsync(repair, default);
     }
@@ -127,7 +127,7 @@ public sealed class RepairStepGuardTests
 
         object response = path.Split('/')[1..] switch
         {
-            ["_resolve", ..] => new { indices = new[] { new { name = "books" }, new { name = Copy } } },
+            ["_resolve", ..] => new { indices = new[] { new { name = "books" }, new { name = RestoredCopy } } },
             ["_cat", "shards", "books"] => new[] { new { index = "books", shard = 0, prirep = "p", state = NextShardState() } },
             ["_cat", ..] => Array.Empty<object>(),
             ["_snapshot", ..] => new { snapshots = Array.Empty<object>() },
@@ -135,7 +135,7 @@ public sealed class RepairStepGuardTests
             ["_cluster", "state", ..] => new { metadata = new { indices = new { books = new { ilm = new { action = "shrink" } } } } },
             [.., "explain"] => new { can_allocate = "no_valid_shard_copy" },
             [_, "_count"] => new { count = 0 },
-            ["books" or Copy] => new Dictionary<string, object> { [path[1..]] = new { mappings = new { }, settings = _settings } },
+            ["books" or RestoredCopy] => new Dictionary<string, object> { [path[1..]] = new { mappings = new { }, settings = _settings } },
             _ => new { nodes = new { a = new { name = "a" } } },
         };
         return StubHandler.Response(JsonSerializer.Serialize(response));

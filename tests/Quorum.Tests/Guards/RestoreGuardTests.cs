@@ -11,7 +11,7 @@ namespace Quorum.Tests.Guards;
 public sealed class RestoreGuardTests
 {
     private const string DeletePhase = """{"delete":{"min_age":"2h","actions":{"delete":{}}}}""";
-    private const string RollsOver = """{"hot":{"actions":{"rollover":{}}}}""";
+    private const string RolloverPhase = """{"hot":{"actions":{"rollover":{}}}}""";
 
     private static readonly LifecycleMark ManagedMark = new() { Policy = "logs" };
     private static readonly RestoreRequest Request = new(Snapshot: null, ["logs"], [], Prefix: "", From: null);
@@ -41,12 +41,12 @@ public sealed class RestoreGuardTests
     {
         var restarting = ManagedMark with { IsRecorded = true, Date = 0 };
         var downsampled = CreateHeldIndex(restarting, DeletePhase, "downsample-1h-logs");
-        var rolledOver = CreateHeldIndex(restarting, RollsOver) with { IsInStream = true, Position = SeriesPosition.RolledOver };
+        var rolledOver = CreateHeldIndex(restarting, RolloverPhase) with { IsInStream = true, Position = SeriesPosition.RolledOver };
 
         Assert.False(downsampled.LosesPolicy);
         Assert.Null(downsampled.ResumeSettings()[IlmSettings.OriginSetting]);
         Assert.Equal("0", $"{rolledOver.ResumeSettings()[IlmSettings.OriginSetting]}");
-        Assert.Equal(NextLifecycleAction.Stalls, CreateHeldIndex(restarting, RollsOver).NextAction);
+        Assert.Equal(NextLifecycleAction.Stalls, CreateHeldIndex(restarting, RolloverPhase).NextAction);
     }
 
     [Theory]

@@ -138,7 +138,7 @@ public sealed class RestoredLifecyclesTests
 
     private sealed class NoOutput : IOutput
     {
-        public IAnsiConsole Screen => throw new NotSupportedException();
+        public IAnsiConsole Stdout => throw new NotSupportedException();
 
         public bool IsVerbose => false;
 

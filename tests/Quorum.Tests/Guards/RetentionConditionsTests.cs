@@ -6,10 +6,10 @@ namespace Quorum.Tests.Guards;
 
 public sealed class RetentionConditionsTests
 {
-    private static readonly Definition Deleting =
+    private static readonly Definition DeletingPolicy =
         Parse(Kind.Ilm, "deleting", """{"policy":{"phases":{"delete":{"actions":{"delete":{}}}}}}""");
 
-    private static readonly Definition Keeping =
+    private static readonly Definition KeepingPolicy =
         Parse(Kind.Ilm, "keeping", """{"policy":{"phases":{"warm":{"actions":{"readonly":{}}}}}}""");
 
     private static readonly IndexSettings Index = new("logs-1", new Dictionary<string, string> { ["index.lifecycle.name"] = "deleting" });
@@ -20,7 +20,7 @@ public sealed class RetentionConditionsTests
     [InlineData("keeping", false, false)]
     public void Template_CutsARetentionOnlyIfItGetsAPolicyThatDeletes(string policy, bool isSkipped, bool cutsRetention)
     {
-        var policies = new[] { Deleting, Keeping }.ToDictionary(each => each.Id);
+        var policies = new[] { DeletingPolicy, KeepingPolicy }.ToDictionary(each => each.Id);
 
         Assert.Equal(cutsRetention, Retention.DescribeReductions(SwitchTo(policy, isSkipped), policies, policies).Any());
     }
@@ -28,9 +28,9 @@ public sealed class RetentionConditionsTests
     [Fact]
     public void NewDefinition_WithThePolicyNameOfAnIndex_CutsItsRetentionOnlyAsALifecyclePolicy()
     {
-        var component = new Definition(new(Kind.Component, Deleting.Id.Name), Deleting.Body);
+        var component = new Definition(new(Kind.Component, DeletingPolicy.Id.Name), DeletingPolicy.Body);
 
-        Assert.Single(Retention.ReductionsForExisting(new(Verb.Create, Deleting.Id, Deleting, null, null), [Index]));
+        Assert.Single(Retention.ReductionsForExisting(new(Verb.Create, DeletingPolicy.Id, DeletingPolicy, null, null), [Index]));
         Assert.Empty(Retention.ReductionsForExisting(new(Verb.Create, component.Id, component, null, null), [Index]));
     }
 

@@ -17,7 +17,7 @@ public sealed class SecretSettingNameTests
     {
         var setting = new Setting(1, "xpack.any.client_secret", ["${SECRET}"], "");
 
-        Assert.True(SecretSettings.Report(ImageKind.Elasticsearch, "elasticsearch.yml", setting, new Findings()));
-        Assert.False(SecretSettings.Report(ImageKind.Kibana, "kibana.yml", setting, new Findings()));
+        Assert.True(SecretSettings.ReportIfSecret(ImageKind.Elasticsearch, "elasticsearch.yml", setting, new Findings()));
+        Assert.False(SecretSettings.ReportIfSecret(ImageKind.Kibana, "kibana.yml", setting, new Findings()));
     }
 }

@@ -9,7 +9,7 @@ public sealed class ShrinkTargetTests
     [InlineData("shrink-ab12-logs", true)]
     [InlineData("shrink-ab12-blogs", false)]
     [InlineData("books", false)]
-    public void Replica_ThatNeedsAnUpgradedNode_FreesOnlyItsOwnShrink(string index, bool isFreed)
+    public void Replica_ThatNeedsAnUpgradedNode_FreesOnlyItsOwnShrink(string index, bool awaitsUpgrade)
     {
         var goal = Make.Goal(3, 1);
         var stable = Make.Calm(goal);
@@ -24,6 +24,6 @@ public sealed class ShrinkTargetTests
 
         var view = new RollView(stable with { Cluster = cluster }, goal, Policy.Default);
 
-        Assert.Equal(isFreed, view.AwaitedByShrinks.ContainsKey("logs"));
+        Assert.Equal(awaitsUpgrade, view.AwaitedByShrinks.ContainsKey("logs"));
     }
 }

@@ -15,7 +15,7 @@ public sealed class SnapshotSelectionGuardTests
 
     private static readonly ElasticsearchVersion Version = ElasticsearchVersion.Parse("8.17.2");
     private static readonly RestoreRequest RestoreAll = new(Snapshot: null, ["*"], [], Prefix: "", From: null);
-    private static readonly MoveRequest Move = new("old", ["*"], [], Snapshot: null, OldCluster: null, IsLast: false);
+    private static readonly MoveRequest Move = new("old", ["*"], [], Snapshot: null, OldCluster: null, IsFinalRound: false);
 
     [Fact]
     public void Index_ThatIlmWasStillBuilding_IsNotRestoredBesideItsSource() =>

@@ -4,7 +4,7 @@ namespace Quorum.Tests.Images;
 
 public sealed class JvmOptionsTests : IDisposable
 {
-    private const string Heap = "config/jvm.options.d/heap.options";
+    private const string HeapFile = "config/jvm.options.d/heap.options";
 
     private readonly TeamFolder _folder = new();
 
@@ -21,7 +21,7 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("-Xlog:gc:file=/tmp/gc.log", false)]
     [InlineData("-Xlog:all=warning:stderr:utctime", false)]
     public void GcLog_InAFolderThatTheImageLacks_IsWarnedOf(string option, bool warns) =>
-        Assert.Equal(warns, _folder.Write(Heap, option).Read().Warnings.Any(warning => warning.Contains("writes a log")));
+        Assert.Equal(warns, _folder.Write(HeapFile, option).Read().Warnings.Any(warning => warning.Contains("writes a log")));
 
     [Theory]
     [InlineData("-Xms2g -Xmx2g", "line 1: -Xms2g is followed by other text on the same line")]
@@ -34,7 +34,7 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("–Xmx2g", "line 1: –Xmx2g is not a JVM option")]
     [InlineData("ES_JAVA_OPTS=-Xmx2g", "line 1: ES_JAVA_OPTS is not a JVM option")]
     public void Options_ThatDoNotStart_AreRefusedWithTheirLine(string text, string expectedText) =>
-        Assert.Contains($"{Heap} {expectedText}", _folder.Write(Heap, text).Refusal());
+        Assert.Contains($"{HeapFile} {expectedText}", _folder.Write(HeapFile, text).Refusal());
 
     [Fact]
     public void HeapInEnv_OfTheCase_IsRefusedAsInAFile() => Assert.Matches(
@@ -48,7 +48,7 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("ENV A=b _JAVA_OPTIONS=-XX:MaxHeapSize=16g", "-XX:MaxHeapSize=16g does not fit")]
     [InlineData("ENV ES_JAVA_OPTS=-Xmx3g", "-Xmx3g differs from -Xms2g")]
     public void Heap_InAVariable_CountsAfterTheFiles(string steps, string expectedText) =>
-        Assert.Contains(expectedText, _folder.Write(Heap, "-Xms2g\n-Xmx2g").AppendSteps(steps).Refusal());
+        Assert.Contains(expectedText, _folder.Write(HeapFile, "-Xms2g\n-Xmx2g").AppendSteps(steps).Refusal());
 
     [Theory]
     [InlineData("ENV ES_JAVA_OPTS=\"-Xms2g -Xmx2g --add-opens java.base/java.io=ALL-UNNAMED\"", 0)]
@@ -63,7 +63,7 @@ public sealed class JvmOptionsTests : IDisposable
     {
         _folder.Settings = _folder.Settings.WithInfraOptions("dedicatedMasters=true;masterInstanceType=t3.medium");
 
-        Assert.Contains("t3.medium", _folder.Write(Heap, "-Xms4g\n-Xmx4g").Refusal());
+        Assert.Contains("t3.medium", _folder.Write(HeapFile, "-Xms4g\n-Xmx4g").Refusal());
     }
 
     [Fact]
@@ -72,15 +72,15 @@ public sealed class JvmOptionsTests : IDisposable
         const string groups = """{ "data": {}, "master": { "InstanceType": "t3.medium", "Heap": "1g" } }""";
         _folder.Settings = _folder.Settings with { NodeGroups = groups };
 
-        Assert.Empty(_folder.Write(Heap, "-Xms4g\n-Xmx4g").Read().Warnings);
+        Assert.Empty(_folder.Write(HeapFile, "-Xms4g\n-Xmx4g").Read().Warnings);
     }
 
     [Fact]
     public void Heap_InTwoFiles_TheLastCounts() =>
-        Assert.Empty(_folder.Write("config/jvm.options", "-Xms31g\n-Xmx31g").Write(Heap, "-Xms2048m\n-Xmx2G").Read().Warnings);
+        Assert.Empty(_folder.Write("config/jvm.options", "-Xms31g\n-Xmx31g").Write(HeapFile, "-Xms2048m\n-Xmx2G").Read().Warnings);
 
     [Theory]
-    [InlineData(Heap, "line 1: -Xmx2g is set without a matching")]
+    [InlineData(HeapFile, "line 1: -Xmx2g is set without a matching")]
     [InlineData("config/jvm.options.d/heap", "does not read")]
     [InlineData("config/jvm.options.d/heap.options.txt", "does not read")]
     [InlineData("config/heap.options", "does not read")]
@@ -90,5 +90,5 @@ public sealed class JvmOptionsTests : IDisposable
     [Fact]
     public void Options_WithAMarkAndStraySpaces_AreSentWithout() => Assert.Equal(
         "-Xms2g\n-Xmx2g\n-XX:OnError=kill -9 %p",
-        _folder.Write(Heap, "\uFEFF-Xms2g \r\n  -Xmx2g\r\n-XX:OnError=kill -9 %p").SentContent(Heap));
+        _folder.Write(HeapFile, "\uFEFF-Xms2g \r\n  -Xmx2g\r\n-XX:OnError=kill -9 %p").SentContent(HeapFile));
 }

@@ -8,7 +8,7 @@ namespace Quorum.Tests.Images;
 /// <summary>Tests that Kibana's image folder gets the same kinds of checks as Elasticsearch's image folder.</summary>
 public sealed class KibanaFolderTests : IDisposable
 {
-    private const string Yml = "kibana.yml", From = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}\n";
+    private const string Yml = "kibana.yml", FromLines = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}\n";
     private const string ProvidersSetting = "xpack.security.authc.providers";
 
     private readonly TeamFolder _folder = new();
@@ -39,9 +39,9 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("SETTINGS", "# was http://me:hunter2@proxy.test:3128 until May")]
     [InlineData("config/client.pem", "-----BEGIN RSA PRIVATE KEY-----\nhunter2")]
     [InlineData("config/PRODUCT.keystore", "hunter2")]
-    [InlineData("Dockerfile", $"{From}ENV MAIL_PASSWORD=hunter2")]
-    [InlineData("Dockerfile", $"{From}ENV HTTPS_PROXY=http://me:hunter2@proxy.test")]
-    [InlineData("Dockerfile", $"{From}RUN echo hunter2 | bin/PRODUCT-keystore add -x a.b")]
+    [InlineData("Dockerfile", $"{FromLines}ENV MAIL_PASSWORD=hunter2")]
+    [InlineData("Dockerfile", $"{FromLines}ENV HTTPS_PROXY=http://me:hunter2@proxy.test")]
+    [InlineData("Dockerfile", $"{FromLines}RUN echo hunter2 | bin/PRODUCT-keystore add -x a.b")]
     public void Secret_InEitherFolder_IsReportedAndNotQuoted(string file, string text)
     {
         foreach (var product in (string[])["elasticsearch", "kibana"])
@@ -103,7 +103,7 @@ public sealed class KibanaFolderTests : IDisposable
 
     [Fact]
     public void Dockerfile_ThatCopiesTheSettingsItself_IsAccepted() => Assert.Empty(
-        WithFile(Yml, "a: 1").WithFile("a.crt", "").WithFile("Dockerfile", $"{From}COPY {Yml} a.crt config/").Read().Warnings);
+        WithFile(Yml, "a: 1").WithFile("a.crt", "").WithFile("Dockerfile", $"{FromLines}COPY {Yml} a.crt config/").Read().Warnings);
 
     [Fact]
     public void Files_InConfigAreCopied_AndNotesChangeNothing()
@@ -117,15 +117,15 @@ public sealed class KibanaFolderTests : IDisposable
 
     [Theory]
     [InlineData("FROM docker.elastic.co/kibana/kibana:8.1.0", "line 1: FROM has version 8.1.0")]
-    [InlineData($"{From}USER root", "line 3: the image would run as root")]
-    [InlineData($"{From}COPY none /", "line 3: none: no such file")]
-    [InlineData($"{From}CMD [\"bin/kibana\"]", "line 3: Quorum starts Kibana")]
-    [InlineData($"{From}RUN echo 'b: 2' >>config/kibana.yml", "line 3: Quorum copies kibana.yml last")]
-    [InlineData($"{From}COPY a.md config/kibana.yml", "line 3: Quorum copies kibana.yml last")]
-    [InlineData($"{From}ENV SERVER_BASEPATH=/kibana", "line 3: server.basePath")]
-    [InlineData($"{From}ENV XPACK_SECURITY_SECURECOOKIES=true", "line 3: xpack.security.secureCookies")]
-    [InlineData($"{From}ENV LOGGING_DEST=stdout", "line 3: logging.dest")]
-    [InlineData($"{From}ENV NODE_OPTIONS=--max-old-space-size=4096", "line 3: a heap of 4096 MiB does not fit")]
+    [InlineData($"{FromLines}USER root", "line 3: the image would run as root")]
+    [InlineData($"{FromLines}COPY none /", "line 3: none: no such file")]
+    [InlineData($"{FromLines}CMD [\"bin/kibana\"]", "line 3: Quorum starts Kibana")]
+    [InlineData($"{FromLines}RUN echo 'b: 2' >>config/kibana.yml", "line 3: Quorum copies kibana.yml last")]
+    [InlineData($"{FromLines}COPY a.md config/kibana.yml", "line 3: Quorum copies kibana.yml last")]
+    [InlineData($"{FromLines}ENV SERVER_BASEPATH=/kibana", "line 3: server.basePath")]
+    [InlineData($"{FromLines}ENV XPACK_SECURITY_SECURECOOKIES=true", "line 3: xpack.security.secureCookies")]
+    [InlineData($"{FromLines}ENV LOGGING_DEST=stdout", "line 3: logging.dest")]
+    [InlineData($"{FromLines}ENV NODE_OPTIONS=--max-old-space-size=4096", "line 3: a heap of 4096 MiB does not fit")]
     public void Dockerfile_WithWhichKibanaWouldNotWork_IsRefusedWithItsLine(string text, string expectedText) =>
         Assert.Contains($"images/kibana/Dockerfile {expectedText}", WithFile("a.md", "").WithFile("Dockerfile", text).Refusal());
 

@@ -13,7 +13,7 @@ namespace Quorum.Tests.Images;
 /// </summary>
 public sealed class LargeContextTests
 {
-    private const string Words = "config/words.txt";
+    private const string WordsFile = "config/words.txt";
     private const int LineCount = BuildContext.MaxBytesInMemory / 4;
 
     /// <summary>Generates files with line endings, NUL bytes and UTF-8 sequences near the boundary between two read blocks.</summary>
@@ -42,17 +42,17 @@ public sealed class LargeContextTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Read_LargeTextFromWindows_LosesItsMarkAndCarriageReturns()
     {
-        using var windows = new TeamFolder().Write(Words, "\uFEFF" + Text("\r\n"));
-        using var linux = new TeamFolder().Write(Words, Text("\n"));
+        using var windows = new TeamFolder().Write(WordsFile, "\uFEFF" + Text("\r\n"));
+        using var linux = new TeamFolder().Write(WordsFile, Text("\n"));
 
         Assert.Equal(linux.Tag(), windows.Tag());
-        Assert.Equal(Text("\n"), windows.SentContent(Words));
+        Assert.Equal(Text("\n"), windows.SentContent(WordsFile));
     }
 
     [Fact]
     public void Read_LargeTextWithALatin1Byte_NamesItsLine()
     {
-        using var folder = new TeamFolder().Write(Words, [.. Encoding.UTF8.GetBytes(Text("\n")), 0xE4]);
+        using var folder = new TeamFolder().Write(WordsFile, [.. Encoding.UTF8.GetBytes(Text("\n")), 0xE4]);
 
         Assert.Contains($"{LineCount + 1}: byte 0xE4 is not UTF-8", folder.Refusal());
     }
@@ -60,13 +60,13 @@ public sealed class LargeContextTests
     [Fact]
     public void OpenTar_FileChangedOrGoneSinceTheTag_IsRefused()
     {
-        using var folder = new TeamFolder().Write(Words, Text("\n"));
+        using var folder = new TeamFolder().Write(WordsFile, Text("\n"));
         var context = folder.Read().Context;
         ContentTag.Compute(context, new Dictionary<string, string>(), null, "linux/amd64");
 
-        folder.Write(Words, Text(" "));
+        folder.Write(WordsFile, Text(" "));
         Assert.Contains("words.txt changed during the build", Assert.Throws<StageException>(context.OpenTar).Message);
-        File.Delete(folder[Words]);
+        File.Delete(folder[WordsFile]);
         Assert.Contains("words.txt can no longer be read", Assert.Throws<StageException>(context.OpenTar).Message);
     }
 

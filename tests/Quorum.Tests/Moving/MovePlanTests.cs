@@ -13,9 +13,9 @@ public sealed class MovePlanTests
     private const string ClosedSetting = "index.verified_before_close";
     private const long GiB = 1L << 30;
 
-    private static readonly MoveRequest All = MoveRequest.Read("backups/prod/", null, null, null, null, isLast: false);
+    private static readonly MoveRequest MoveAll = MoveRequest.Read("backups/prod/", null, null, null, null, isFinalRound: false);
     private static readonly ShardStatistics Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
-    private static readonly MoveRequest LastRound = All with { IsLast = true };
+    private static readonly MoveRequest LastRound = MoveAll with { IsFinalRound = true };
     private static readonly MoveMark EarlierMark = new(Source, SnapshotStartMillis: 1, HasAliases: false, WriteCount: 10, GiB);
     private static readonly MoveMark CurrentMark = EarlierMark with { SnapshotStartMillis = 2 };
     private static readonly OldState EmptyOldCluster = new(new Dictionary<string, IndexDescription>(), Primaries());
@@ -64,17 +64,19 @@ public sealed class MovePlanTests
         var older = Plan("books", "shop").Snapshot with { Snapshot = "older", StartTimeInMillis = 1 };
         var old = OldCluster([], Shard, "books");
 
-        Assert.Matches("lacks shop", Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose([older, part.Snapshot], All)).Message);
+        Assert.Matches(
+            "lacks shop",
+            Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose([older, part.Snapshot], MoveAll)).Message);
         Assert.Matches("^shop: an earlier round", ObstacleText(AfterEarlierRound(part)));
         Assert.Matches(
             "^shop: it exists on the old cluster",
-            ObstacleText(part with { OldCluster = old, Request = All with { IsLast = true } }));
+            ObstacleText(part with { OldCluster = old, Request = MoveAll with { IsFinalRound = true } }));
         Assert.Matches("^shop: .*lacks some", ObstacleText(part with { Snapshot = part.Snapshot with { Failures = [new("shop")] } }));
     }
 
     [Fact]
     public void Patterns_WithExclusions_ChooseOnlyUsersIndices() => Assert.Equal(
-        ["shop"], (All with { Except = ["*-test"] }).NamesIn(Plan("shop", "shop-test", ".kibana_1", "quorum-smoke-1").Snapshot));
+        ["shop"], (MoveAll with { Except = ["*-test"] }).NamesIn(Plan("shop", "shop-test", ".kibana_1", "quorum-smoke-1").Snapshot));
 
     [Fact]
     public void DataStream_IsRefused_WithTheCommandThatBringsIt() =>
@@ -116,12 +118,12 @@ public sealed class MovePlanTests
         {
             OldCluster = old,
             LocalIndices = old.Indices,
-            Request = All with { IsLast = true }
+            Request = MoveAll with { IsFinalRound = true }
         };
         var larger = plan.Snapshot with { IndexDetails = new() { ["shop"] = new(1, GiB + 1) } };
 
-        Assert.Empty(plan.Pending);
-        Assert.Equal(["shop"], (plan with { Snapshot = larger }).Pending);
+        Assert.Empty(plan.IndicesToRestore);
+        Assert.Equal(["shop"], (plan with { Snapshot = larger }).IndicesToRestore);
     }
 
     [Fact]
@@ -155,11 +157,11 @@ public sealed class MovePlanTests
     public void Options_ThatAreWrong_AreReportedAtOnceWithoutThePassword()
     {
         var refused = Assert.Throws<InputException>(
-            () => MoveRequest.Read("backups/../x", "Shop", "a b", "A", "https://ann:hunter22@old.example.com", isLast: true));
+            () => MoveRequest.Read("backups/../x", "Shop", "a b", "A", "https://ann:hunter22@old.example.com", isFinalRound: true));
 
         Assert.Equal(5, refused.Problems.Count);
         Assert.DoesNotMatch("hunter22", refused.ToString());
-        Assert.Throws<InputException>(() => MoveRequest.Read("backups/prod/", null, null, null, null, isLast: true));
+        Assert.Throws<InputException>(() => MoveRequest.Read("backups/prod/", null, null, null, null, isFinalRound: true));
     }
 
     [Fact]
@@ -215,7 +217,7 @@ public sealed class MovePlanTests
         Assert.Empty(inNoSnapshot.DeletedAtSource);
         Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", ObstacleText(inNoSnapshot));
         Assert.Empty((deletedAtSource with { OldCluster = OldCluster([], Shard) }).DeletedAtSource);
-        Assert.Empty((deletedAtSource with { Request = All with { Except = ["shop"] } }).DeletedAtSource);
+        Assert.Empty((deletedAtSource with { Request = MoveAll with { Except = ["shop"] } }).DeletedAtSource);
         Assert.Empty(AfterEarlierRound(deletedAtSource, source: null).DeletedAtSource);
         Assert.Empty(AfterEarlierRound(deletedAtSource, source: "other").DeletedAtSource);
     }
@@ -267,7 +269,7 @@ public sealed class MovePlanTests
     {
         var old = OldCluster(new() { [OldState.CreationDateSetting] = created }, Shard, "books");
 
-        Assert.Matches(expected, ObstacleText(Plan("books") with { OldCluster = old, Request = All with { IsLast = isLast } }));
+        Assert.Matches(expected, ObstacleText(Plan("books") with { OldCluster = old, Request = MoveAll with { IsFinalRound = isLast } }));
     }
 
     [Theory]
@@ -307,9 +309,9 @@ public sealed class MovePlanTests
         var old = OldCluster([], Shard);
         var alreadyCopied = With(AfterEarlierRound(Plan("shop")), CurrentMark with { Bytes = null });
 
-        Assert.Empty(alreadyCopied.Pending);
-        Assert.Equal(["shop"], (alreadyCopied with { Request = LastRound }).Pending);
-        Assert.Empty((alreadyCopied with { Request = LastRound, OldCluster = old, LocalIndices = old.Indices }).Pending);
+        Assert.Empty(alreadyCopied.IndicesToRestore);
+        Assert.Equal(["shop"], (alreadyCopied with { Request = LastRound }).IndicesToRestore);
+        Assert.Empty((alreadyCopied with { Request = LastRound, OldCluster = old, LocalIndices = old.Indices }).IndicesToRestore);
     }
 
     [Fact]
@@ -317,10 +319,10 @@ public sealed class MovePlanTests
     {
         var plan = AfterEarlierRound(Plan("shop")) with { LocalIndices = OldCluster([], Shard).Indices };
 
-        Assert.Equal(["shop"], (plan with { OldCluster = OldCluster([], Shard with { LastWrite = 10 }) }).Pending);
+        Assert.Equal(["shop"], (plan with { OldCluster = OldCluster([], Shard with { LastWrite = 10 }) }).IndicesToRestore);
         Assert.Equal(
             ["shop"],
-            (plan with { OldCluster = OldCluster(new() { ["index.lifecycle.indexing_complete"] = "true" }, Shard) }).Pending);
+            (plan with { OldCluster = OldCluster(new() { ["index.lifecycle.indexing_complete"] = "true" }, Shard) }).IndicesToRestore);
     }
 
     [Theory]
@@ -361,7 +363,7 @@ public sealed class MovePlanTests
             fullSnapshot with { Snapshot = "part", StartTimeInMillis = 3, Indices = ["books"] },
             fullSnapshot with { Snapshot = "running", StartTimeInMillis = 4, State = "IN_PROGRESS" },
         ];
-        var request = MoveRequest.Read("backups/prod/", indices, except, snapshotName, null, isLast: false);
+        var request = MoveRequest.Read("backups/prod/", indices, except, snapshotName, null, isFinalRound: false);
         var chosen = "";
 
         var refusal = Record.Exception(() => chosen = MoveSnapshot.Choose(all, request).Snapshot);
@@ -421,7 +423,7 @@ public sealed class MovePlanTests
             StartTimeInMillis = 2,
             IndexDetails = indices.ToDictionary(index => index, _ => new IndexDetail(1, GiB)),
         };
-        return new(All, Source, snapshot, RestorePlanTests.CreateTarget(role: "data_content"), Primaries());
+        return new(MoveAll, Source, snapshot, RestorePlanTests.CreateTarget(role: "data_content"), Primaries());
     }
 
     private static MovePlan AfterEarlierRound(MovePlan plan, string? source = Source, string block = "true", long? lastWrite = 9)

@@ -7,7 +7,7 @@ namespace Quorum.Tests.Reports;
 
 public sealed class WorkflowInputsTests
 {
-    private const string Start = "gh workflow run ops-deploy.yml", ForProduction = $"{Start} -f options-for=production";
+    private const string StartCommand = "gh workflow run ops-deploy.yml", ProductionCommand = $"{StartCommand} -f options-for=production";
 
     private readonly Dictionary<string, string> _variables = new()
     {
@@ -21,11 +21,11 @@ public sealed class WorkflowInputsTests
     [InlineData("Deploy --confirm search", "or, knowing the risk, --allow-versions x+y.", "confirm=search -f allow-versions=x+y")]
     [InlineData("RefreshInstances", "or accept it: --skip-rules capacity", "skip-rules=capacity -f refresh-instances=true")]
     public void Advice_AfterARefusal_IsAStartForTheSameCommitWithAllOptions(string commandLine, string advice, string inputs) =>
-        Assert.Contains($"\n- `{ForProduction} -f {inputs} -f commit=abc1234`\n", Render(commandLine, StageResult.Failed, advice));
+        Assert.Contains($"\n- `{ProductionCommand} -f {inputs} -f commit=abc1234`\n", Render(commandLine, StageResult.Failed, advice));
 
     [Theory]
-    [InlineData("restart them, then ./build.sh Deploy --clients-restarted", $"{ForProduction} -f clients-restarted=true")]
-    [InlineData("./build.sh RefreshInstances --profile prod", $"{Start} -f refresh-instances=true")]
+    [InlineData("restart them, then ./build.sh Deploy --clients-restarted", $"{ProductionCommand} -f clients-restarted=true")]
+    [InlineData("./build.sh RefreshInstances --profile prod", $"{StartCommand} -f refresh-instances=true")]
     public void Advice_AfterASuccess_IsForTheNewestCommitAndRepeatsNoConsent(string advice, string expectedCommand) =>
         Assert.EndsWith($"\n- `{expectedCommand}`\n", Render("Deploy --confirm search", StageResult.Changed, advice));
 
@@ -48,7 +48,7 @@ public sealed class WorkflowInputsTests
 
         var summary = Render("Deploy", StageResult.Failed, "./build.sh Deploy goes on from here", StopReason.OutOfTime);
 
-        Assert.EndsWith($"\n- `{Start} -f commit=abc1234{input}`\n", summary);
+        Assert.EndsWith($"\n- `{StartCommand} -f commit=abc1234{input}`\n", summary);
     }
 
     [Fact]

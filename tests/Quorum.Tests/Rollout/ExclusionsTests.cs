@@ -84,16 +84,16 @@ public sealed class ExclusionsTests
         var foreignNames = Current.Names.Except(RemovalMarks.OwnNames(Current.Names).SelectMany(RemovalMarks.WithOwnerMarker));
         foreach (var write in Current.WritesFor([.. foreignNames, .. slots.SelectMany(RemovalMarks.WithOwnerMarker)]))
         {
-            var before = Effective();
+            var before = EffectiveSettings();
             foreach (var (name, value) in write) Store(name, value);
-            Assert.Empty(Effective().Intersect(before));
+            Assert.Empty(EffectiveSettings().Intersect(before));
         }
 
         Assert.Equal(slots, RemovalMarks.OwnNames(Current.Names));
         Assert.False(Current.NeedRepair);
     }
 
-    private List<string> Effective() =>
+    private List<string> EffectiveSettings() =>
     [
         .. from setting in _apiSettings.UnionBy(_fileSettings, each => each.Key)
            where setting.Value.Length > 0

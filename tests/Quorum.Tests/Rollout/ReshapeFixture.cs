@@ -20,12 +20,12 @@ internal sealed record ReshapeFixture
     {
         var slots = slotSpecs.Split(' ').SelectMany(slot => slot[0] == '*' ? "abc".Select(zone => zone + slot[1..]) : [slot])
             .Order(StringComparer.Ordinal).Select(slot => slot.Split(':', '>'))
-            .Select(parts => (Name: parts[0], Was: parts[1], Becomes: parts[^1])).ToList();
-        var planned = slots.ToLookup(slot => slot.Becomes != "", slot =>
-            new RollSlot(slot.Name, slot.Name[..1], RolesOf(slot.Becomes), slot.Becomes, "", ElasticsearchVersion.Parse(version)));
+            .Select(parts => (Name: parts[0], OldRoles: parts[1], NewRoles: parts[^1])).ToList();
+        var planned = slots.ToLookup(slot => slot.NewRoles != "", slot =>
+            new RollSlot(slot.Name, slot.Name[..1], RolesOf(slot.NewRoles), slot.NewRoles, "", ElasticsearchVersion.Parse(version)));
         Shape = new Shape(new Goal("q", planned[true]), planned[false], slots.ToDictionary(slot => slot.Name, _ => 100L << 30));
-        Services = [.. slots.Select(slot => slot.Was == "" ? SlotService.Absent : Service(slot.Was))];
-        var masters = Shape.Goal.All.Where(slot => slots[slot].Was.Contains('m', StringComparison.Ordinal));
+        Services = [.. slots.Select(slot => slot.OldRoles == "" ? SlotService.Absent : Service(slot.OldRoles))];
+        var masters = Shape.Goal.All.Where(slot => slots[slot].OldRoles.Contains('m', StringComparison.Ordinal));
         Cluster = new ClusterSnapshot
         {
             At = Now,
@@ -33,9 +33,9 @@ internal sealed record ReshapeFixture
             Nodes =
             [
                 .. slots.Select(slot =>
-                    slot.Was == "" ? null : new NodeView(slot.Name, slot.Name, "", RunningVersion, RolesOf(slot.Was), 0))
+                    slot.OldRoles == "" ? null : new NodeView(slot.Name, slot.Name, "", RunningVersion, RolesOf(slot.OldRoles), 0))
             ],
-            Joined = Shape.Goal.All.Where(slot => slots[slot].Was != ""),
+            Joined = Shape.Goal.All.Where(slot => slots[slot].OldRoles != ""),
             Voters = masters,
         };
     }
@@ -96,7 +96,10 @@ internal sealed record ReshapeFixture
     public ReshapeFixture WithShutdownRecord(string names, string? reason = null) => With(cluster => cluster with
     {
         ShutdownRecords =
-            [.. names.Split(' ').Select(name => new ShutdownRecord(name, IndexOf(name), "remove", reason ?? RemovalMarks.Reason(name)))],
+        [
+            .. names.Split(' ')
+                .Select(name => new ShutdownRecord(name, IndexOf(name), "remove", reason ?? RemovalMarks.ShutdownReasonFor(name)))
+        ],
     });
 
     public ReshapeFixture WithExcludedNames(string names) =>
@@ -108,17 +111,18 @@ internal sealed record ReshapeFixture
 
     public ReshapeFixture WithMaster(string name) => With(cluster => cluster with { ElectedMaster = Slots(name).First });
 
-    public ReshapeFixture Down(string name) => Change(name, service => service with { LiveTasks = 0, Task = null }).With(cluster =>
+    public ReshapeFixture Down(string name) => WithService(name, service => service with { LiveTasks = 0, Task = null }).With(cluster =>
         cluster with { Joined = cluster.Joined - Slots(name), Nodes = cluster.Nodes.SetItem(Slots(name).First, null) });
 
-    public ReshapeFixture Stopping(string name) => Change(name, service => service with { Desired = 0 });
+    public ReshapeFixture Stopping(string name) => WithService(name, service => service with { Desired = 0 });
 
     public ReshapeFixture Stopped(string name) => Down(name).Stopping(name);
 
     /// <summary>Takes the slot down and marks its ECS deployment as failed.</summary>
-    public ReshapeFixture Failed(string name) => Down(name).Change(name, service => service with { Rollout = RolloutState.Failed });
+    public ReshapeFixture Failed(string name) => Down(name).WithService(name, service => service with { Rollout = RolloutState.Failed });
 
-    public ReshapeFixture Crashing(string name) => Down(name).Change(name, service => service with { FailedTasks = Policy.MaxFailedTasks });
+    public ReshapeFixture Crashing(string name) =>
+        Down(name).WithService(name, service => service with { FailedTasks = Policy.MaxFailedTasks });
 
     public ReshapeFixture Unreadable() => this with
     {
@@ -131,7 +135,7 @@ internal sealed record ReshapeFixture
 
     private int IndexOf(string name) => Shape.Goal.IndexOf(name);
 
-    private ReshapeFixture Change(string name, Func<SlotService, SlotService> change) =>
+    private ReshapeFixture WithService(string name, Func<SlotService, SlotService> change) =>
         this with { Services = Services.SetItem(Slots(name).First, change(Services[Slots(name).First])) };
 
     private static SlotService Service(string roles) => new()

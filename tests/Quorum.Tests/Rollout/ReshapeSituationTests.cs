@@ -6,17 +6,17 @@ namespace Quorum.Tests.Rollout;
 /// <summary>A table of situations that occur while a cluster is being reshaped, with the expected decision for each.</summary>
 public sealed class ReshapeSituationTests
 {
-    private const string OwnMarkA1 = "a1,a1.by-quorum", OwnMarkA2 = "a2,a2.by-quorum";
+    private const string A1Exclusion = "a1,a1.by-quorum", A2Exclusion = "a2,a2.by-quorum";
 
     private static readonly Policy EcsAlone = new() { EcsAlone = true };
 
     private static readonly ReshapeFixture
         Unchanged = new("*1:md a2:d"),
         RemovesA2 = new("*1:md a2:d>"),
-        Draining = RemovesA2.WithExcludedNames(OwnMarkA2),
+        Draining = RemovesA2.WithExcludedNames(A2Exclusion),
         Drained = Draining.WithShutdownRecord("a2"),
         MastersLeave = new ReshapeFixture("*0:m *1:m> *2:d")
-            .WithExcludedNames($"{OwnMarkA1},b1,b1.by-quorum,c1,c1.by-quorum")
+            .WithExcludedNames($"{A1Exclusion},b1,b1.by-quorum,c1,c1.by-quorum")
             .WithShutdownRecord("a1 b1 c1"),
         LosesMasterRole = new("*0:m *1:md>d"),
         LosesDataRole = new("*1:md>m *2:d");
@@ -64,9 +64,9 @@ public sealed class ReshapeSituationTests
         ["clients may still come"] = (Drained with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
         ["a slot that stays is down"] = (Drained.Down("b1"), "Wait a2 declared-slots-up"),
         ["somebody else is at work on it"] = (
-            RemovesA2.WithShutdownRecord("a2", "rack").WithExcludedNames(OwnMarkA2), "Wait a2 record-of-others"),
+            RemovesA2.WithShutdownRecord("a2", "rack").WithExcludedNames(A2Exclusion), "Wait a2 record-of-others"),
         ["somebody is at work on another slot"] = (
-            RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).WithShutdownRecord("b1", "rack"), "Stop a2"),
+            RemovesA2.Down("a2").WithExcludedNames(A2Exclusion).WithShutdownRecord("b1", "rack"), "Stop a2"),
         ["it is empty"] = (Draining.Shard("a1 b1"), "MarkForRemoval a2"),
         ["one of several is empty"] = (new ReshapeFixture("*1:md *2:d>").WithExcludedNames("*2").Shard("a2 b2"), "MarkForRemoval c2"),
         ["it is empty, and has its record"] = (Drained.Shard("a1 b1"), "Stop a2"),
@@ -79,10 +79,10 @@ public sealed class ReshapeSituationTests
         ["its service is gone"] = (new("*1:md a2:>"), "Complete a2"),
 
         ["a leaving slot is down"] = (RemovesA2.Down("a2"), "Drain a2"),
-        ["down, and its copy is missing"] = (RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).Shard("b1 -"), "Wait a2 green"),
-        ["down, and its copy is rebuilt"] = (RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).Shard("b1 a1"), "Stop a2"),
+        ["down, and its copy is missing"] = (RemovesA2.Down("a2").WithExcludedNames(A2Exclusion).Shard("b1 -"), "Wait a2 green"),
+        ["down, and its copy is rebuilt"] = (RemovesA2.Down("a2").WithExcludedNames(A2Exclusion).Shard("b1 a1"), "Stop a2"),
         ["down with an only copy, whatever is skipped"] = (
-            RemovesA2.Down("a2").WithExcludedNames(OwnMarkA2).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
+            RemovesA2.Down("a2").WithExcludedNames(A2Exclusion).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
             "Wait a2 only-copy"),
         ["stopped while a replica is rebuilt"] = (RemovesA2.Stopped("a2").Shard("b1 -"), "Wait a2 green"),
         ["stopped with an only copy"] = (RemovesA2.Stopped("a2").Shard("-"), "Revive a2"),
@@ -93,34 +93,34 @@ public sealed class ReshapeSituationTests
         ["the elected master leaves last"] = (MastersLeave.WithMaster("a1"), "LeaveVoting b1"),
         ["a master that is down leaves first"] = (MastersLeave.Down("c1"), "LeaveVoting c1"),
         ["a new master has not joined"] = (MastersLeave.Down("c0"), "Wait a1 declared-slots-up"),
-        ["it still votes"] = (MastersLeave.WithVotingExclusion(OwnMarkA1).WithMaster("a1"), "Wait a1 still-votes"),
-        ["too few vote without it"] = (MastersLeave.WithVotingExclusion(OwnMarkA1).Voters("a0"), "Wait a1 three-voters"),
-        ["three vote without it"] = (MastersLeave.WithVotingExclusion(OwnMarkA1).Voters("a0 b0 c0"), "Stop a1"),
+        ["it still votes"] = (MastersLeave.WithVotingExclusion(A1Exclusion).WithMaster("a1"), "Wait a1 still-votes"),
+        ["too few vote without it"] = (MastersLeave.WithVotingExclusion(A1Exclusion).Voters("a0"), "Wait a1 three-voters"),
+        ["three vote without it"] = (MastersLeave.WithVotingExclusion(A1Exclusion).Voters("a0 b0 c0"), "Stop a1"),
 
         ["a slot gives up its vote"] = (LosesMasterRole.Shard("a1 b1"), "LeaveVoting a1"),
         ["somebody else's exclusion"] =
             (LosesMasterRole.WithVotingExclusion("old") with { HasPassedRefusals = true }, "Wait a1 exclusion-of-others"),
         ["no roles change while a copy is missing"] = (new ReshapeFixture("*1:md>mh").Shard("a1 -"), "Wait a1 green"),
-        ["it keeps its copies"] = (LosesMasterRole.Shard("a1 b1").WithVotingExclusion(OwnMarkA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
+        ["it keeps its copies"] = (LosesMasterRole.Shard("a1 b1").WithVotingExclusion(A1Exclusion).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["roles are gained first"] = (new("*1:md>d *2:d>md"), "ChangeRoles a2"),
         ["roles change before slots leave"] = (new("*0:m> *1:d>md"), "ChangeRoles a1"),
         ["a slot gives up its data"] = (LosesDataRole.Shard("a1 b1"), "Drain a1"),
-        ["it has given up its data"] = (LosesDataRole.Shard("a2 b1").WithExcludedNames(OwnMarkA1), "ChangeRoles a1"),
+        ["it has given up its data"] = (LosesDataRole.Shard("a2 b1").WithExcludedNames(A1Exclusion), "ChangeRoles a1"),
         ["it may have files of a moving shard"] = (
-            LosesDataRole.Shard("a2 b2", movesTo: "c2").WithExcludedNames(OwnMarkA1), "Wait a1 files-left"),
+            LosesDataRole.Shard("a2 b2", movesTo: "c2").WithExcludedNames(A1Exclusion), "Wait a1 files-left"),
         ["it keeps its data role while a shard moves"] = (
-            LosesMasterRole.Shard("a1 b1", movesTo: "c1").WithVotingExclusion(OwnMarkA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
+            LosesMasterRole.Shard("a1 b1", movesTo: "c1").WithVotingExclusion(A1Exclusion).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["it gives up a tier in use"] = (new ReshapeFixture("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
         ["it gives up unused tiers"] = (new ReshapeFixture("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
 
         ["taken back with a record"] = (Unchanged.WithShutdownRecord("a2"), "EndDrain"),
-        ["taken back with a filter"] = (Unchanged.WithExcludedNames(OwnMarkA2), "EndDrain"),
-        ["taken back with an exclusion"] = (Unchanged.WithVotingExclusion(OwnMarkA1), "ClearVotingExclusions"),
+        ["taken back with a filter"] = (Unchanged.WithExcludedNames(A2Exclusion), "EndDrain"),
+        ["taken back with an exclusion"] = (Unchanged.WithVotingExclusion(A1Exclusion), "ClearVotingExclusions"),
         ["taken back while it stops"] = (Unchanged.WithShutdownRecord("a2").Stopping("a2"), "Wait a2 stopping"),
         ["a mark has outlived its slot"] = (Unchanged.WithShutdownRecord("a9"), "EndDrain"),
         ["other people's marks"] = (
             Unchanged.WithExcludedNames("a2").WithVotingExclusion("a1").WithShutdownRecord("b1", "rack"), "Complete"),
-        ["their exclusion beside ours"] = (Unchanged.WithVotingExclusion($"{OwnMarkA1},b1"), "Wait exclusion-of-others"),
+        ["their exclusion beside ours"] = (Unchanged.WithVotingExclusion($"{A1Exclusion},b1"), "Wait exclusion-of-others"),
     };
 
     public static TheoryData<string> Names => [.. Situations.Keys];
@@ -213,7 +213,7 @@ public sealed class ReshapeSituationTests
         var view = new ReshapeFixture(slot).View;
         var goal = new Goal("q", [view.Goal.Slots[0] with { IsBalanced = isBalanced }]);
 
-        var roll = new RollView(view.Slots.Observation, goal, new Policy { BalancerDrain = TimeSpan.FromSeconds(60) });
+        var roll = new RollView(view.RollView.Observation, goal, new Policy { BalancerDrain = TimeSpan.FromSeconds(60) });
 
         Assert.Equal(seconds, roll.DrainOf(goal.All).TotalSeconds);
     }
@@ -221,7 +221,7 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void Filter_WithOtherPeoplesNames_KeepsThem()
     {
-        var marks = RemovesA2.WithExcludedNames($"old-*, {OwnMarkA2},b1").View.Marks;
+        var marks = RemovesA2.WithExcludedNames($"old-*, {A2Exclusion},b1").View.Marks;
 
         Assert.Equal(["old-*", "b1"], marks.ExcludedNamesFor(SlotSet.Empty));
         Assert.Equal("cluster.routing.allocation.exclude._name=old-*,b1", Assert.Single(marks.ClusterWithoutMarks([]).StuckSettings));
@@ -235,6 +235,6 @@ public sealed class ReshapeSituationTests
         Assert.Null(Check(LosesDataRole.Shard("a2 b1")));
 
         static Finding? Check(ReshapeFixture cluster) =>
-            InnerRoll.CheckStop(cluster.View, cluster.Shape.Goal, cluster.View.Slots.Observation, cluster.Slots("a1"));
+            InnerRoll.CheckStop(cluster.View, cluster.Shape.Goal, cluster.View.RollView.Observation, cluster.Slots("a1"));
     }
 }

@@ -42,7 +42,7 @@ public sealed class DeployedCommitTests : IDisposable
         Commit(TheirClone, "third");
         _folder.Write("theirs/cluster/edit", "");
 
-        Assert.Null(WhyUnknown(deployed, TheirClone));
+        Assert.Null(DivergenceText(deployed, TheirClone));
     }
 
     [Fact]
@@ -52,10 +52,10 @@ public sealed class DeployedCommitTests : IDisposable
         Clone();
 
         Run(TheirClone, "reset", "--quiet", "--hard", "HEAD~1");
-        Assert.Contains("is older than", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
+        Assert.Contains("is older than", DivergenceText(deployed, TheirClone), StringComparison.Ordinal);
 
         Commit(TheirClone, "second, squashed");
-        Assert.Contains("does not contain", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
+        Assert.Contains("does not contain", DivergenceText(deployed, TheirClone), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,8 +65,8 @@ public sealed class DeployedCommitTests : IDisposable
         Commit(OurClone, "third");
         Clone("--depth", "1");
 
-        Assert.Contains("shallow", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
-        Assert.Contains("no git history", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
+        Assert.Contains("shallow", DivergenceText(deployed, TheirClone), StringComparison.Ordinal);
+        Assert.Contains("no git history", DivergenceText(deployed, _folder.Path), StringComparison.Ordinal);
         Assert.Null(DeployedCommit.Of(_folder.Path, WorkstationBranch));
     }
 
@@ -78,8 +78,8 @@ public sealed class DeployedCommitTests : IDisposable
         _folder.Write("ours/cluster/edit", "");
         var deployed = Deploy();
 
-        Assert.Contains("from this checkout", WhyUnknown(deployed, OurClone), StringComparison.Ordinal);
-        Assert.Contains("from another checkout", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
+        Assert.Contains("from this checkout", DivergenceText(deployed, OurClone), StringComparison.Ordinal);
+        Assert.Contains("from another checkout", DivergenceText(deployed, TheirClone), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -133,7 +133,7 @@ public sealed class DeployedCommitTests : IDisposable
         Clone("--depth", "1");
 
         Assert.Contains(
-            "is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), TheirClone), StringComparison.Ordinal);
+            "is older than", DivergenceText(new(new DatedCommit(new('a', 40), long.MaxValue)), TheirClone), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -157,7 +157,7 @@ public sealed class DeployedCommitTests : IDisposable
 
         var main = new MainBranch("main", _folder[root], variables.GetValueOrDefault);
 
-        Assert.Equal((isMain, isPreview), (main.IsCheckedOut, main.IsPullRequestToMain));
+        Assert.Equal((isMain, isPreview), (main.IsJobOnMain, main.IsPullRequestToMain));
 
         variables.Remove("GITHUB_ACTIONS");
         Assert.False(main.IsWorkflowsCheckout);
@@ -174,7 +174,7 @@ public sealed class DeployedCommitTests : IDisposable
 
         Assert.NotEmpty(parsed);
         Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Id));
-        Assert.Contains(parsed, commit => commit.WentBackFrom is not null);
+        Assert.Contains(parsed, commit => commit.NewerDeployedCommit is not null);
         Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Newest.Id));
         Assert.All(parsed, commit => Assert.Equal(commit, DeployedCommit.Parse($"{commit}")));
     }
@@ -187,8 +187,8 @@ public sealed class DeployedCommitTests : IDisposable
 
         Assert.True(IsTrusted(mainCommit, TheirClone));
         Assert.False(IsTrusted(mainCommit, OurClone));
-        Assert.False(IsTrusted(mainCommit with { Base = new('b', 40) }, TheirClone));
-        Assert.False(IsTrusted(mainCommit with { EditedIn = "elsewhere" }, TheirClone));
+        Assert.False(IsTrusted(mainCommit with { MergeBase = new('b', 40) }, TheirClone));
+        Assert.False(IsTrusted(mainCommit with { EditedCheckoutId = "elsewhere" }, TheirClone));
 
         static bool IsTrusted(DeployedCommit commit, string root) =>
             Divergence.Between(commit, root, isMainWorkflow: true, Advice.Deploy) is null;
@@ -196,9 +196,12 @@ public sealed class DeployedCommitTests : IDisposable
 
     [Fact]
     public void Workstation_ThatHasNotFetchedANewerCommit_IsReportedAsOlder() =>
-        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), OurClone), StringComparison.Ordinal);
+        Assert.Contains(
+            "is older than",
+            DivergenceText(new(new DatedCommit(new('a', 40), long.MaxValue)), OurClone),
+            StringComparison.Ordinal);
 
-    private static string? WhyUnknown(DeployedCommit deployed, string root) =>
+    private static string? DivergenceText(DeployedCommit deployed, string root) =>
         Divergence.Between(deployed, root, isMainWorkflow: false, Advice.Deploy)?.What;
 
     private static void Run(string folder, params string[] arguments) => Assert.Equal(0, Git.Run(folder, arguments));

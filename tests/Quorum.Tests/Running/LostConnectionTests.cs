@@ -65,14 +65,14 @@ public sealed class LostConnectionTests
         Assert.DoesNotMatch("embedded|temp/local", explained.WayOut);
     }
 
-    public static TheoryData<Exception> No =>
+    public static TheoryData<Exception> AccessDeniedErrors =>
         [
             new RefusedPortException("ssm:PutParameter: AccessDeniedException: no"),
             new AmazonServiceException("no") { StatusCode = HttpStatusCode.Forbidden },
         ];
 
     [Theory]
-    [MemberData(nameof(No))]
+    [MemberData(nameof(AccessDeniedErrors))]
     public void Refused_ShowsHowToFindTheMissingPermission(Exception error)
     {
         var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));

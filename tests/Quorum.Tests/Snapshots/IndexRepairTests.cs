@@ -38,9 +38,10 @@ public sealed class IndexRepairTests
     [InlineData("", "", "")]
     [InlineData("", "made-anew closed blocked", "")]
     [InlineData("", "deleted", "")]
-    public async Task Revert_OfAnIndexThatIsStillTheSame_MakesItAsOpenAndWritableAsItWas(string previous, string flagsNow, string changes)
+    public async Task Revert_OfAnIndexThatIsStillTheSame_MakesItAsOpenAndWritableAsItWas(
+        string flagsBefore, string flagsNow, string changes)
     {
-        await _store.SaveAsync(BegunRepair(previous), default);
+        await _store.SaveAsync(BegunRepair(flagsBefore), default);
 
         await CreateRepair(flagsNow).CleanUpAsync(keepsPartialRepair: false, default);
 
@@ -70,9 +71,9 @@ public sealed class IndexRepairTests
     [InlineData("blocked", "lost made-anew", "block, allow")]
     [InlineData("closed", "lost closed", "block, open, close, allow")]
     [InlineData("closed", "all-lost closed", "block, allow")]
-    public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string previous, string flagsNow, string changes)
+    public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string flagsBefore, string flagsNow, string changes)
     {
-        await _store.SaveAsync(BegunRepair(previous), default);
+        await _store.SaveAsync(BegunRepair(flagsBefore), default);
         var repair = CreateRepair(flagsNow);
 
         await repair.PrepareAsync(Damaged(), default);
@@ -206,20 +207,20 @@ public sealed class IndexRepairTests
             (_, [_, "_search"]) => new { hits = new { hits = documents.Select(Hit) } },
             (_, [_, "_bulk"]) => StoreBulk(body.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
             ("PUT", ["_snapshot", _, var name]) => TakeSnapshot(name),
-            ("POST", ["_snapshot", _, "proved", _]) => Change("replace", flagsToClear: ["closed", "lost"]),
-            ("POST", ["books", "_close"]) => Change("close", flagToSet: "closed"),
-            ("POST", ["books", "_open"]) => Change("open", flagsToClear: "closed"),
+            ("POST", ["_snapshot", _, "proved", _]) => RecordChange("replace", flagsToClear: ["closed", "lost"]),
+            ("POST", ["books", "_close"]) => RecordChange("close", flagToSet: "closed"),
+            ("POST", ["books", "_open"]) => RecordChange("open", flagsToClear: "closed"),
             ("PUT", ["books", _]) => body.Contains("true")
-                ? Change("block", flagToSet: "blocked")
-                : Change("allow", flagsToClear: "blocked"),
-            ("DELETE", _) => Change(path[0] == "_snapshot" ? "delete snapshot" : "delete copy"),
+                ? RecordChange("block", flagToSet: "blocked")
+                : RecordChange("allow", flagsToClear: "blocked"),
+            ("DELETE", _) => RecordChange(path[0] == "_snapshot" ? "delete snapshot" : "delete copy"),
             _ => new { nodes = new { a = new { name = "a" } } },
         };
         return new() { Content = new StringContent(JsonSerializer.Serialize(answer)) };
     }
 
-    private static UnfinishedRepair BegunRepair(string previous) =>
-        new("books", "nightly", [1]) { Before = new("first", null, previous.Contains("closed"), previous.Contains("blocked")) };
+    private static UnfinishedRepair BegunRepair(string flagsBefore) =>
+        new("books", "nightly", [1]) { Before = new("first", null, flagsBefore.Contains("closed"), flagsBefore.Contains("blocked")) };
 
     private static bool IsAmong(object snapshot, string names) =>
         Uri.UnescapeDataString(names).Split(',').Contains($"{JsonSerializer.SerializeToNode(snapshot)!["snapshot"]}");
@@ -282,7 +283,7 @@ public sealed class IndexRepairTests
         return new();
     }
 
-    private object Change(string description, string flagToSet = "", params string[] flagsToClear)
+    private object RecordChange(string description, string flagToSet = "", params string[] flagsToClear)
     {
         _changes.Add(description);
         _stateFlags.Add(flagToSet);

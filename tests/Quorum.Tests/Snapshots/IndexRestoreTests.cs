@@ -17,7 +17,7 @@ public sealed class IndexRestoreTests
 
     private ElasticsearchClient Client => new(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
 
-    private static SynchronousProgress<StageProgress> Quiet => new(_ => { });
+    private static SynchronousProgress<StageProgress> NoProgress => new(_ => { });
 
     [Theory]
     [InlineData("UNASSIGNED NEW_INDEX_RESTORED", "gone", "POST restore,DELETE /books,POST restore without,warned")]
@@ -33,7 +33,7 @@ public sealed class IndexRestoreTests
         var plan =
             new RestorePlan(RestoreRequest.Read(indices: "books"), RestorePlanTests.NightlySnapshot, RestorePlanTests.CreateTarget());
         var clock = new ManualClock { DelayFactor = 100 };
-        var restore = new IndexRestore(Client, "r", new(Client, clock, Quiet), _ => _changes.Add("warned"));
+        var restore = new IndexRestore(Client, "r", new(Client, clock, NoProgress), _ => _changes.Add("warned"));
 
         if (await Record.ExceptionAsync(() => restore.RunAsync(plan, default)) is StageException) _changes.Add("failed");
 
@@ -60,11 +60,11 @@ public sealed class IndexRestoreTests
             "/_cluster/allocation/explain" => NoValidCopy,
             "/_resolve/index/*" => """{"indices":[{"name":"books"}]}""",
             _ when request.Method == HttpMethod.Get => """{"nodes":{"n":{"name":"es-a1"}}}""",
-            _ => Change(),
+            _ => RecordChange(),
         };
         return new() { Content = new StringContent(answer) };
 
-        string Change()
+        string RecordChange()
         {
             _changes.Add(
                 $"{request.Method} {(path.EndsWith("_restore") ? "restore" : path)}{(body.Contains(BoxSetting) ? " without" : "")}");

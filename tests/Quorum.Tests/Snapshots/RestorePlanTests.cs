@@ -30,11 +30,13 @@ public sealed class RestorePlanTests
     [InlineData(Logs, "x-", $"x-{Logs}", Logs)]
     [InlineData(null, "x-", $".ds-x-logs-2027.01.31-000002 x-books x-{Shrunk}", "logs books")]
     [InlineData("quorum-proof-1", null, "quorum-proof-1", "quorum-proof-1")]
-    public void Plan_OfARequest_NamesWhatElasticsearchWillCreate(string? indices, string? prefix, string restoredNames, string ordered)
+    public void Plan_OfARequest_NamesWhatElasticsearchWillCreate(
+        string? indices, string? prefix, string restoredNames, string requestedNames)
     {
         var plan = new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), NightlySnapshot, CreateTarget());
         Assert.Equal(
-            (restoredNames, ordered), (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
+            (restoredNames, requestedNames),
+            (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
     }
 
     [Fact]

@@ -150,15 +150,15 @@ public sealed class AccountCompatibilityTests
     private static string PolicyFor(string principal) =>
         JsonSerializer.Serialize(new { Statement = new { Effect = "Allow", Principal = new { AWS = principal }, Action = "kms:*" } });
 
-    private static QuorumSettings With(string options) =>
+    private static QuorumSettings SettingsWith(string options) =>
         (Images.EngineFinderTests.Settings("") with { Region = "us-east-1", AccountId = Account }).WithInfraOptions(options);
 
     private static async Task<ResourceGraph> GraphAsync(string options) =>
-        ResourceGraph.Parse(await GraphExport.ExportAsync(With(options).Infra, "dev"));
+        ResourceGraph.Parse(await GraphExport.ExportAsync(SettingsWith(options).Infra, "dev"));
 
     private async Task<string> RefusalAsync(string options, ResourceGraph? stack = null)
     {
-        var compatibility = new AccountCompatibility(With(options), Scripted.Client<IAmazonEC2>(Ec2), () => StubbedSdk.Kms(Kms()));
+        var compatibility = new AccountCompatibility(SettingsWith(options), Scripted.Client<IAmazonEC2>(Ec2), () => StubbedSdk.Kms(Kms()));
         var progress = new SynchronousProgress<StageProgress>(update => Assert.Fail(update.Detail));
         try
         {

@@ -29,7 +29,9 @@ public sealed class TestRunTests
         {
             var tests = Enumerable.Range(0, random.Next(60)).Select(RandomTest).ToArray();
 
-            var parts = Enumerable.Range(1, count).Select(number => new TestPart(number, count).Of(Shuffled(tests), test => test)).ToList();
+            var parts = Enumerable.Range(1, count)
+                .Select(number => new TestPart(number, count).SelectFrom(Shuffled(tests), test => test))
+                .ToList();
 
             Assert.Equal(tests.Select(test => test.ID).Order(), parts.SelectMany(part => part).Select(test => test.ID).Order());
             Assert.Distinct(parts.SelectMany(part => part.Select(test => test.Fixture).Distinct()));
@@ -52,7 +54,7 @@ public sealed class TestRunTests
     {
         var tests = Enumerable.Range(0, 20).Select(id => new TestCase($"{id}", $"N{id / 2}.A.{id}", $"N{id / 2}.A")).ToList();
 
-        var selected = TestPart.Parse("share").Of(tests, test => test);
+        var selected = TestPart.Parse("share").SelectFrom(tests, test => test);
 
         Assert.Equal(tests.Select(test => test.Class).Distinct(), selected.Select(test => test.Class));
     }
@@ -74,7 +76,7 @@ public sealed class TestRunTests
         TestCase[] everyCommit = [marked, marked with { ID = "b", DisplayName = "A.b" }];
         var others = Enumerable.Range(0, 50).Select(id => new TestCase($"{id}", $"A.{id}", "A"));
 
-        var selected = TestPart.Parse("share").Of([.. everyCommit, .. others], test => test);
+        var selected = TestPart.Parse("share").SelectFrom([.. everyCommit, .. others], test => test);
 
         Assert.Equal(everyCommit, selected.Take(2));
         Assert.Equal(12, selected.Count);
@@ -86,7 +88,7 @@ public sealed class TestRunTests
         var everyCommit = new TestCase("1", "B.C.a", "B.C", new() { [Tier.Name] = [Tier.EveryCommit] });
         TestCase[] tests = [everyCommit, new("2", "A.C.b", "A.C"), new("3", "B.C.c", "B.C")];
 
-        Assert.Equal(tests, TestPart.Parse("share").Of(tests, test => test));
+        Assert.Equal(tests, TestPart.Parse("share").SelectFrom(tests, test => test));
     }
 
     [Theory]

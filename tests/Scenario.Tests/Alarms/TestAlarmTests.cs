@@ -56,7 +56,7 @@ public sealed class TestAlarmTests : LabScenario
         const string topicName = "\"name\":\"quorum-test_alarm-mails\"";
         using var context = await StartAsync($"alarmEmails={Ann};kmsKey=own");
         var graph = JsonNode.Parse(await GraphExport.ExportAsync(context.Settings.Infra, "local"))!.ToJsonString();
-        var graphWithUsableKey = Encrypted("alias/quorum-test")
+        var graphWithUsableKey = GraphWithTopicKey("alias/quorum-test")
             .Replace("logs.eu-central-1.amazonaws.com", "cloudwatch.amazonaws.com")
             .Replace("kms:EncryptionContext:aws:logs:arn", "aws:SourceArn")
             .Replace("arn:aws:logs:eu-central-1:000000000000:log-group:/quorum/quorum-test/*", "arn:aws:cloudwatch:*");
@@ -64,8 +64,8 @@ public sealed class TestAlarmTests : LabScenario
         [
             (graph, graph.Replace("cloudwatch.amazonaws.com", "events.amazonaws.com"), "SNS:Publish"),
             (graph, graph.Replace("alarm:quorum-test/*", "alarm:another/*"), "SNS:Publish"),
-            (graphWithUsableKey, Encrypted("alias/aws/sns"), "encryption key"),
-            (graphWithUsableKey, Encrypted("alias/quorum-test"), "encryption key"),
+            (graphWithUsableKey, GraphWithTopicKey("alias/aws/sns"), "encryption key"),
+            (graphWithUsableKey, GraphWithTopicKey("alias/quorum-test"), "encryption key"),
             (graph, graph.Replace(topicName, "\"name\":\"another\""), "Topic does not exist"),
         ];
         var alarm = new TestAlarm(context.Aws, "quorum-test/test", Lab.Clock, default);
@@ -81,7 +81,7 @@ public sealed class TestAlarmTests : LabScenario
             Assert.Equal(caseIndex + 1, AlarmMailCount(Ann));
         }
 
-        string Encrypted(string key) => graph.Replace(topicName, $"{topicName},\"kmsMasterKeyId\":\"{key}\"");
+        string GraphWithTopicKey(string key) => graph.Replace(topicName, $"{topicName},\"kmsMasterKeyId\":\"{key}\"");
     }
 
     [Fact]

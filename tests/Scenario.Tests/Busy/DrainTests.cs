@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.Busy;
 public sealed class DrainTests : LabScenario
 {
     private const string Deploy = "Deploy --write-proof false --skip-rules zero-replicas", OldSlot = "es-old-a1", Index = "large";
-    private const string Snapshot = "/_snapshot/quorum/in-the-drain", FilterSetting = ElasticsearchClient.ExcludedNames;
+    private const string SnapshotPath = "/_snapshot/quorum/in-the-drain", FilterSetting = ElasticsearchClient.ExcludedNames;
 
     internal override Shape Shape => Shape.Deployed.With(("NodeGroups", """{"data":{},"old":{"Roles":"data","Count":1}}"""));
 
@@ -21,12 +21,12 @@ public sealed class DrainTests : LabScenario
         var client = await Lab.ClientAsync();
         if (usesShutdownRecord) await DrainAsEarlierReleasesDidAsync(client);
 
-        await Lab.SendAsync("PUT", Snapshot);
+        await Lab.SendAsync("PUT", SnapshotPath);
         if (usesShutdownRecord) await Lab.RunAsync(Deploy, interruptAt: "left on");
         await Lab.UntilAsync(async () => await client.SnapshotsUnderWayAsync(Lab.Cancellation) == 0);
 
         Assert.Contains(OldSlot, await NodesWithCopiesAsync());
-        Assert.Equal("SUCCESS", (string?)(await Lab.GetAsync(Snapshot))["snapshots"]![0]!["state"]);
+        Assert.Equal("SUCCESS", (string?)(await Lab.GetAsync(SnapshotPath))["snapshots"]![0]!["state"]);
         Assert.Contains($"mark {OldSlot} for removal", (await Lab.MustAsync(Deploy)).Output);
         Assert.Empty((await client.ShutdownsAsync(Lab.Cancellation))!);
         Assert.Null((await client.SettingsAsync(Lab.Cancellation)).Given(FilterSetting));

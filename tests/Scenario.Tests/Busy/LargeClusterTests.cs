@@ -23,8 +23,8 @@ public sealed class LargeClusterTests
             "Deploy",
             "Smoke",
             "RestoreDrill",
-            $"RestoreData --restore-snapshot hourly-7 --restore-indices {Name(3)} --restore-prefix named-",
-            $"RestoreData --restore-indices {Name(4)} --restore-prefix newest-",
+            $"RestoreData --restore-snapshot hourly-7 --restore-indices {IndexName(3)} --restore-prefix named-",
+            $"RestoreData --restore-indices {IndexName(4)} --restore-prefix newest-",
         ];
         foreach (var command in commands)
         {
@@ -105,7 +105,7 @@ public sealed class LargeClusterTests
     private static void ForEachIndex(Lab lab, int indices, Func<ClusterModel, string, object?> change) => lab.World.Do(() =>
     {
         var model = lab.World.Get<SimulatedNodes>().Model;
-        model.WithSingleSave(() => Enumerable.Range(0, indices).Select(number => change(model, Name(number))).ToList());
+        model.WithSingleSave(() => Enumerable.Range(0, indices).Select(number => change(model, IndexName(number))).ToList());
     });
 
     private static async Task AssertShortRestoreOutputAsync(Lab lab, int indices)
@@ -133,14 +133,14 @@ public sealed class LargeClusterTests
         return all;
     }
 
-    private static string Name(int number) => $"logs-checkout-service-production-2026.12.01-{number:000000}";
+    private static string IndexName(int number) => $"logs-checkout-service-production-2026.12.01-{number:000000}";
 
     private static async Task FillAsync(Lab lab, int indices, int snapshots)
     {
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.node_concurrent_recoveries":20}}""");
         ForEachIndex(lab, indices, (model, name) => model.CreateIndex(model.Cluster!.Master!, name));
         await lab.UntilShardsSettleAsync();
-        await lab.SendAsync("PUT", $"/{Name(0)}/_doc/1?refresh=true", """{"line":"one"}""");
+        await lab.SendAsync("PUT", $"/{IndexName(0)}/_doc/1?refresh=true", """{"line":"one"}""");
         await SnapshotAsync(lab, first: 0, snapshots);
     }
 

@@ -88,11 +88,11 @@ public sealed class TeamSettingsTests : LabScenario
     public async Task Filter_ThatTheTeamSetsDuringADrain_DoesNotStopTheDrain()
     {
         await CreateOnOldSlotAsync();
-        await SetIndexAsync(new() { [EnabledSetting] = "none" });
+        await PutIndexSettingsAsync(new() { [EnabledSetting] = "none" });
 
         var deploying = await BeginDrainAsync(default);
         await ExcludeAsync("persistent", ExcludedSlot);
-        await SetIndexAsync(new() { [EnabledSetting] = null });
+        await PutIndexSettingsAsync(new() { [EnabledSetting] = null });
         var run = await deploying;
 
         Assert.True(run.Succeeded, run.Output);
@@ -123,7 +123,7 @@ public sealed class TeamSettingsTests : LabScenario
 
         // The pin appears after the poll that decided on the drain.
         var deploying = await BeginDrainAsync(ctrlC.Token);
-        await SetIndexAsync(new() { [LifecycleAction.Pin] = node, [EnabledSetting] = null });
+        await PutIndexSettingsAsync(new() { [LifecycleAction.Pin] = node, [EnabledSetting] = null });
         for (var poll = 0; poll < 20 && await IsDrainingAsync(); poll++) await Lab.PauseAsync();
         await Lab.SendAsync("POST", "/_ilm/start");
         var isRed = false;
@@ -192,7 +192,7 @@ public sealed class TeamSettingsTests : LabScenario
         await Lab.SendAsync(
             "PUT", "/aged", $$"""{"settings":{"number_of_shards":2,"number_of_replicas":0,"{{IncludeNameSetting}}":"{{OldSlot}}"} }""");
         await new Ilm(Lab).WriteAsync("aged", Ilm.Documents);
-        await SetIndexAsync(new() { [IncludeNameSetting] = null });
+        await PutIndexSettingsAsync(new() { [IncludeNameSetting] = null });
     }
 
     /// <summary>Lets ILM gather an index on the old slot, stops ILM before it shrinks the index, and hides the pin.</summary>
@@ -207,15 +207,16 @@ public sealed class TeamSettingsTests : LabScenario
 
         await ilm.PollOftenAsync();
         await ilm.PutPolicyAsync("aging", """ "warm":{"actions":{"migrate":{"enabled":false},"shrink":{"number_of_shards":1}}} """);
-        await SetIndexAsync(new() { [EnabledSetting] = "none", [IncludeNameSetting] = OldSlot, ["index.lifecycle.name"] = "aging" });
+        await PutIndexSettingsAsync(
+            new() { [EnabledSetting] = "none", [IncludeNameSetting] = OldSlot, ["index.lifecycle.name"] = "aging" });
         await ilm.UntilStepAsync("aged", "warm/check-shrink-allocation");
         await Lab.SendAsync("POST", "/_ilm/stop");
         await Lab.UntilAsync(async () => (await Lab.SendAsync("GET", "/_ilm/status")).Contains("STOPPED"));
 
-        await SetIndexAsync(new() { [EnabledSetting] = null, [IncludeNameSetting] = null });
+        await PutIndexSettingsAsync(new() { [EnabledSetting] = null, [IncludeNameSetting] = null });
         await Lab.UntilAsync(async () => await Lab.PrimarySlotAsync("aged", shard: 1) == OldSlot);
         var settings = await Lab.GetAsync("/aged/_settings?flat_settings=true");
-        await SetIndexAsync(new() { [EnabledSetting] = "none", [LifecycleAction.Pin] = null });
+        await PutIndexSettingsAsync(new() { [EnabledSetting] = "none", [LifecycleAction.Pin] = null });
         return $"{settings["aged"]!["settings"]![LifecycleAction.Pin]}";
     }
 
@@ -248,7 +249,7 @@ public sealed class TeamSettingsTests : LabScenario
 
     private async Task<bool> IsRedAsync() => $"{(await Lab.GetAsync("/_cluster/health"))["status"]}" == "red";
 
-    private Task<string> SetIndexAsync(JsonObject settings) => Lab.SendAsync("PUT", "/aged/_settings", $"{settings}");
+    private Task<string> PutIndexSettingsAsync(JsonObject settings) => Lab.SendAsync("PUT", "/aged/_settings", $"{settings}");
 
     private Task<string> PutClusterSettingAsync(string setting, string? value, string scope = "persistent") =>
         Lab.SendAsync("PUT", "/_cluster/settings", $"{new JsonObject { [scope] = new JsonObject { [setting] = value } }}");

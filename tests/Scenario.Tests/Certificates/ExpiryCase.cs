@@ -60,11 +60,11 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         if (!hasCaKey) await ClusterCertificates.DeleteCaKeyAsync(lab);
 
         var dates = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
-        var first = dates.Https?.Ends ?? dates.NodesExpiry;
-        await lab.AdvanceTimeAsync(first - RemainingValidity - lab.Clock.Now);
+        var firstExpiry = dates.Https?.Ends ?? dates.NodesExpiry;
+        await lab.AdvanceTimeAsync(firstExpiry - RemainingValidity - lab.Clock.Now);
         await situation.JustBeforeExpiry(lab);
 
-        var testCase = new ExpiryCase(lab, situation, await lab.SaveAsync(), first);
+        var testCase = new ExpiryCase(lab, situation, await lab.SaveAsync(), firstExpiry);
         await testCase.RecordWritesAsync();
         return testCase;
     }
@@ -112,7 +112,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
         var points = runner.Writes.Index()
             .Where(each => AffectsCertificates(each.Item))
-            .Select((each, number) => new InterruptionPoint(number + 1, each.Index, each.Item, IsWritten: true));
+            .Select((each, number) => new InterruptionPoint(number + 1, each.Index, each.Item, DiesAfterWrite: true));
         Histories = [.. from point in points from expiry in Enum.GetValues<Expiry>() select (point, expiry)];
     }
 
@@ -172,17 +172,19 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     {
         if (ServedExpiries().ToList() is not { Count: 3 } served) return;
 
-        var first = served.Min(node => node.ExpiresAt);
+        var firstExpiry = served.Min(node => node.ExpiresAt);
         var status = (await lab.RunAsync("Status")).Output;
         // Ignore the "due:" lines, which use the same words for other things, such as the version's end of support.
         var reportsExpiry = Regex.IsMatch(status, "(?m)^(?!due: ).* expired on ");
         Require(
-            reportsExpiry == first <= lab.Clock.Now,
-            $"Status is wrong about a certificate that expires on {ExpiringItem.FormatDate(first)}");
+            reportsExpiry == firstExpiry <= lab.Clock.Now,
+            $"Status is wrong about a certificate that expires on {ExpiringItem.FormatDate(firstExpiry)}");
 
         var dates = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
-        var dated = new[] { dates.NodesExpiry, dates.Https?.Ends }.Min()!.Value;
-        Require((dated - first).Duration() < TimeSpan.FromMinutes(5), $"Status has {dated:u}, and a node serves {first:u}");
+        var reportedExpiry = new[] { dates.NodesExpiry, dates.Https?.Ends }.Min()!.Value;
+        Require(
+            (reportedExpiry - firstExpiry).Duration() < TimeSpan.FromMinutes(5),
+            $"Status has {reportedExpiry:u}, and a node serves {firstExpiry:u}");
     }
 
     private Task<bool> RequireTheApplicationConnectsAsync() => lab.OnClusterAsync(async cluster =>

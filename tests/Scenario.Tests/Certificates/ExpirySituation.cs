@@ -5,25 +5,25 @@ namespace Quorum.Scenarios.Certificates;
 /// <summary>A command that restarts nodes or writes certificates, run in the last hour before the certificates expire.</summary>
 internal sealed record ExpirySituation(string Name, string Command)
 {
-    private const string Shop = "Application --application-name shop";
+    private const string CreateShopLogin = "Application --application-name shop";
 
     private static readonly string[] InterruptionSituations = ["deploy", "rollback", "refresh-instances", "restart", "start-slots"];
 
     public static IReadOnlyList<ExpirySituation> All { get; } =
     [
-        new("rotation", "RotateSecrets") { SetUp = lab => lab.MustAsync(Shop) },
+        new("rotation", "RotateSecrets") { SetUp = lab => lab.MustAsync(CreateShopLogin) },
         new("rotation-resumed", "RotateSecrets --clients-restarted")
         {
             SetUp = async lab =>
             {
-                await lab.MustAsync(Shop);
+                await lab.MustAsync(CreateShopLogin);
                 await lab.MustAsync("RotateSecrets");
             },
         },
         new("rotation-without-logins", "RotateSecrets"),
         .. InterruptionSituations.Select(Situations.FindByName)
             .Select(each => new ExpirySituation(each.Name, each.Command) { SetUp = each.SetUp }),
-        Https(),
+        HttpsSituation(),
     ];
 
     public Func<Lab, Task> SetUp { get; init; } = _ => Task.CompletedTask;
@@ -33,9 +33,9 @@ internal sealed record ExpirySituation(string Name, string Command)
     /// <summary>Whether the team's own HTTPS certificate expires instead of the nodes' certificates.</summary>
     public bool HttpsExpires { get; init; }
 
-    public (string Words, Func<Lab, Task> Do)[] ManualSteps { get; init; } = [];
+    public (string AdvicePhrase, Func<Lab, Task> Run)[] ManualSteps { get; init; } = [];
 
-    private static ExpirySituation Https()
+    private static ExpirySituation HttpsSituation()
     {
         TeamCa? ca = null;
         return new("https", "Deploy")

@@ -14,7 +14,7 @@ namespace Quorum.Scenarios.Certificates;
 /// <summary>Tests which SSM parameters a certificate renewal changes. The scenarios are fast, because they roll no slot.</summary>
 public sealed class RenewalGuardTests : LabScenario
 {
-    private const string NoChanges = "", Ca = "CA", Nodes = "nodes";
+    private const string NoChanges = "", CaChanged = "CA", NodesChanged = "nodes";
 
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
@@ -25,10 +25,10 @@ public sealed class RenewalGuardTests : LabScenario
 
         await Lab.AdvanceTimeAsync(40 * Day);
         Assert.Equal(NoChanges, await ChangedCertificatesAsync(RenewDueAsync));
-        Assert.Equal(Nodes, await ChangedCertificatesAsync(renewal => renewal.RenewEarlyAsync(Lab.Cancellation)));
+        Assert.Equal(NodesChanged, await ChangedCertificatesAsync(renewal => renewal.RenewEarlyAsync(Lab.Cancellation)));
 
         await Lab.AdvanceTimeAsync(210 * Day);
-        Assert.Equal(Nodes, await ChangedCertificatesAsync(RenewDueAsync));
+        Assert.Equal(NodesChanged, await ChangedCertificatesAsync(RenewDueAsync));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class RenewalGuardTests : LabScenario
         await AgeCaAsync();
         var expiresAt = (await ReadDatesAsync()).Ca.Ends;
 
-        Assert.Equal(Ca, await ChangedCertificatesAsync(RenewDueAsync));
+        Assert.Equal(CaChanged, await ChangedCertificatesAsync(RenewDueAsync));
         Assert.Equal(NoChanges, await ChangedCertificatesAsync(RenewDueAsync));
         Assert.Equal(expiresAt, (await ReadDatesAsync()).State.FormerCaEnds);
 
@@ -45,7 +45,7 @@ public sealed class RenewalGuardTests : LabScenario
         Assert.Null((await ReadDatesAsync()).State.FormerCaEnds);
 
         await AgeCaAsync();
-        Assert.Equal($"{Ca} {Nodes}", await ChangedCertificatesAsync(ReissueAsync));
+        Assert.Equal($"{CaChanged} {NodesChanged}", await ChangedCertificatesAsync(ReissueAsync));
     }
 
     /// <summary>
@@ -55,15 +55,15 @@ public sealed class RenewalGuardTests : LabScenario
     public async Task Ca_WithoutItsKey_IsReplacedOnlyOnceTheNodesCertificatesHaveExpired()
     {
         await DeleteAsync(names => [names.CurrentCa]);
-        Assert.False((await Lab.OnClusterAsync(cluster => RenewDueAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
+        Assert.False((await Lab.OnClusterAsync(cluster => RenewDueAsync(cluster.Renewal(Lab.SilentProgress)))).LacksCaKey);
 
         await Lab.AdvanceTimeAsync(300 * Day);
-        Assert.True((await Lab.OnClusterAsync(cluster => RenewDueAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
+        Assert.True((await Lab.OnClusterAsync(cluster => RenewDueAsync(cluster.Renewal(Lab.SilentProgress)))).LacksCaKey);
         Assert.Equal(NoChanges, await ChangedCertificatesAsync(ReissueAsync));
 
         await Lab.AdvanceTimeAsync(100 * Day);
         Assert.Matches("the nodes' certificates expired", (await Lab.RunAsync("Rollback")).Output);
-        Assert.Equal($"{Ca} {Nodes}", await ChangedCertificatesAsync(ReissueAsync));
+        Assert.Equal($"{CaChanged} {NodesChanged}", await ChangedCertificatesAsync(ReissueAsync));
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class RenewalGuardTests : LabScenario
             await Assert.ThrowsAsync<RefusedPortException>(async () => await guard.StartAsync(1, null, Lab.Cancellation));
             return await Assert.ThrowsAsync<RefusedPortException>(async () => await NewGuard().StartAsync(1, null, Lab.Cancellation));
 
-            ExpiryGuard NewGuard() => new(cluster.Site.Ecs, cluster.Renewal(Lab.Quiet), Lab.Clock);
+            ExpiryGuard NewGuard() => new(cluster.Site.Ecs, cluster.Renewal(Lab.SilentProgress), Lab.Clock);
         });
     }
 
@@ -170,7 +170,7 @@ public sealed class RenewalGuardTests : LabScenario
             NoChanges,
             await ReissuedCertificatesAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigning = valid }));
         Assert.Equal(
-            Nodes,
+            NodesChanged,
             await ReissuedCertificatesAsync(dates with { State = new(2, 1, RotationStep.Trust), Signing = valid with { Ends = now } }));
 
         Task<string> ReissuedCertificatesAsync(CertificateDates observedDates) =>
@@ -182,7 +182,7 @@ public sealed class RenewalGuardTests : LabScenario
     {
         await Lab.AdvanceTimeAsync(400 * Day);
 
-        Assert.Equal(Nodes, await ChangedCertificatesAsync(ReissueAsync));
+        Assert.Equal(NodesChanged, await ChangedCertificatesAsync(ReissueAsync));
     }
 
     private Task<RenewalResult> RenewDueAsync(CertificateRenewal renewal) =>
@@ -208,10 +208,10 @@ public sealed class RenewalGuardTests : LabScenario
     {
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
         var before = await store.VersionsAsync(names.Path, Lab.Cancellation);
-        await work(cluster.Renewal(Lab.Quiet));
+        await work(cluster.Renewal(Lab.SilentProgress));
         var changed = (await store.VersionsAsync(names.Path, Lab.Cancellation)).Except(before).Select(each => each.Key).ToList();
 
-        (string Owner, string Name)[] watched = [(Ca, names.TrustedCas), (Nodes, names.Certificate(1, Slots[0]))];
+        (string Owner, string Name)[] watched = [(CaChanged, names.TrustedCas), (NodesChanged, names.Certificate(1, Slots[0]))];
         return string.Join(' ', watched.Where(each => changed.Contains(each.Name)).Select(each => each.Owner));
     });
 

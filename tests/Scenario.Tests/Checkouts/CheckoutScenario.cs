@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Checkouts;
 /// <summary>A deployed cluster, and the ways in which teams arrange its repository.</summary>
 public abstract class CheckoutScenario : LabScenario
 {
-    protected const string Config = "images/elasticsearch/config", WordListFile = $"{Config}/words.txt";
+    protected const string ConfigFolder = "images/elasticsearch/config", WordListFile = $"{ConfigFolder}/words.txt";
 
     internal override Shape Shape => SimulatedTeam.StartShape;
 

@@ -86,12 +86,12 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
             case "links":
                 MoveBehindALink("cluster/ilm", "policies");
                 MoveBehindALink(Lab.ParameterFile, "profile.json");
-                MoveBehindALink(WordListFile, $"{Config}/all.txt");
+                MoveBehindALink(WordListFile, $"{ConfigFolder}/all.txt");
                 MoveBehindALink("images", "pictures");
                 break;
             case "submodules":
                 MakeSubmodule("cluster");
-                MakeSubmodule(Config);
+                MakeSubmodule(ConfigFolder);
                 break;
             case "lfs":
                 Assert.SkipWhen(ProcessRun.OnPath("git-lfs") is null, "git-lfs is not on PATH.");

@@ -11,9 +11,9 @@ public sealed class SameImageTests : CheckoutScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_OnADriveWithoutExecuteBits_IsThatOfAFreshClone(bool areAllExecutable)
     {
-        Lab.Copy.Write($"{Config}/tool", "a program");
-        Lab.Git("add", "--chmod=+x", $"{Config}/tool");
-        Lab.Git("restore", $"{Config}/tool");
+        Lab.Copy.Write($"{ConfigFolder}/tool", "a program");
+        Lab.Git("add", "--chmod=+x", $"{ConfigFolder}/tool");
+        Lab.Git("restore", $"{ConfigFolder}/tool");
         Lab.Commit("Add a program");
         var freshCloneTag = await TagAsync();
 
@@ -31,16 +31,16 @@ public sealed class SameImageTests : CheckoutScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_WithFoldersThatGitDoesNotStore_IsThatOfTheCommittedFilesWithoutGit()
     {
-        Lab.Copy.Write($"{Config}/kept/old.bak", "in git, but not in the image");
-        Lab.Git("add", "--force", Config);
+        Lab.Copy.Write($"{ConfigFolder}/kept/old.bak", "in git, but not in the image");
+        Lab.Git("add", "--force", ConfigFolder);
         Lab.Commit("Keep a folder");
         HideGitFolder();
         var tagWithoutGit = await TagAsync();
         RestoreGitFolder();
 
-        MakeSubmodule($"{Config}/jvm.options.d");
-        Directory.CreateDirectory(Lab.PathOf($"{Config}/empty/inner"));
-        Lab.Copy.Write($"{Config}/viewed/.DS_Store", "");
+        MakeSubmodule($"{ConfigFolder}/jvm.options.d");
+        Directory.CreateDirectory(Lab.PathOf($"{ConfigFolder}/empty/inner"));
+        Lab.Copy.Write($"{ConfigFolder}/viewed/.DS_Store", "");
 
         Assert.Equal(tagWithoutGit, await TagAsync());
     }

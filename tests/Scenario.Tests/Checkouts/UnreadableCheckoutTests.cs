@@ -132,7 +132,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
     private void CheckOutALinkAsAFile()
     {
         Lab.Copy.Write(WordListFile, "novel, book");
-        MoveBehindALink(WordListFile, $"{Config}/all.txt");
+        MoveBehindALink(WordListFile, $"{ConfigFolder}/all.txt");
         Lab.Commit("Link it");
         Lab.Git("config", "core.symlinks", "false");
         File.Delete(Lab.PathOf(WordListFile));

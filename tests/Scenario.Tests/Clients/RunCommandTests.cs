@@ -25,7 +25,7 @@ public sealed partial class RunCommandTests : LabScenario
         using var aws = new AwsClients(ssmSettings);
         var seenCommandIds = new HashSet<string>();
 
-        await CommandCalls.DeployAsync(ssmSettings, new SlowBatchingClock(), _ => { }, Lab.Quiet);
+        await CommandCalls.DeployAsync(ssmSettings, new SlowBatchingClock(), _ => { }, Lab.SilentProgress);
         var noOpCommands = await NewCommandsAsync("unchanged");
         Assert.True(noOpCommands.Count is > 0 and <= 20, string.Join('\n', noOpCommands.Select(command => command.Split('{')[0])));
 

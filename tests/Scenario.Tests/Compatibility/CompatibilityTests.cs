@@ -17,7 +17,7 @@ namespace Quorum.Scenarios.Compatibility;
 /// <summary>Tests that the released classes in the Compatibility folder still work for the programs that use them.</summary>
 public sealed class CompatibilityTests : LabScenario
 {
-    private static readonly SynchronousProgress<StageProgress> Quiet = Lab.Quiet;
+    private static readonly SynchronousProgress<StageProgress> NoProgress = Lab.SilentProgress;
 
     /// <summary>
     /// The names of the released classes. Files with only part of a class are omitted, because the architecture tests check them.
@@ -76,9 +76,9 @@ public sealed class CompatibilityTests : LabScenario
         await PreviewAsync(context, cluster);
         await RefuseWhileLockedAsync(context, cluster);
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => new Destroy(context, []).RunAsync(_ => false, Quiet, default));
+        var refused = await Assert.ThrowsAsync<StageException>(() => new Destroy(context, []).RunAsync(_ => false, NoProgress, default));
         Assert.StartsWith("Nothing was deleted", refused.Message);
-        Assert.Equal(StageResult.Changed, (await new Destroy(context, []).RunAsync(_ => true, Quiet, default)).Result);
+        Assert.Equal(StageResult.Changed, (await new Destroy(context, []).RunAsync(_ => true, NoProgress, default)).Result);
 
         var down = new LocalDown(settings, Lab.Clock, forget: true);
         Assert.Equal(StageResult.Planned, (await down.PreviewAsync(default)).Result);
@@ -90,11 +90,11 @@ public sealed class CompatibilityTests : LabScenario
         var stages = new List<string>();
         var pipeline = new Deployment(lab.Settings, lab.Clock, outcome => stages.Add(outcome.Stage));
 
-        var rolled = await pipeline.RunAsync(Quiet, default);
+        var rolled = await pipeline.RunAsync(NoProgress, default);
 
         Assert.Equal(CommandCalls.StagesOfDeploy(lab.Settings).Select(stage => stage.Name), stages);
         Assert.Equal(3, rolled.After!.Infra.Slots.Count);
-        return (await new LocalUp(lab.Settings, lab.Clock).RunAsync(Quiet, default)).Value;
+        return (await new LocalUp(lab.Settings, lab.Clock).RunAsync(NoProgress, default)).Value;
     }
 
     /// <summary>Runs the five stages one by one, inside a lock that the program holds itself.</summary>
@@ -102,11 +102,11 @@ public sealed class CompatibilityTests : LabScenario
         async () =>
         {
             var build = new BuildImage(context);
-            var built = await build.RunAsync(Quiet, default);
-            var pushed = await new PushToEcr(context, built.Value).RunAsync(Quiet, default);
-            var infra = await new ProvisionInfra(context).RunAsync(Quiet, default);
-            var rolled = await new RollService(context, infra.Value.Cluster, pushed.Value).RunAsync(Quiet, default);
-            var smoke = await new SmokeTestCluster(context, infra.Value.Cluster, pushed.Value.Digest).RunAsync(Quiet, default);
+            var built = await build.RunAsync(NoProgress, default);
+            var pushed = await new PushToEcr(context, built.Value).RunAsync(NoProgress, default);
+            var infra = await new ProvisionInfra(context).RunAsync(NoProgress, default);
+            var rolled = await new RollService(context, infra.Value.Cluster, pushed.Value).RunAsync(NoProgress, default);
+            var smoke = await new SmokeTestCluster(context, infra.Value.Cluster, pushed.Value.Digest).RunAsync(NoProgress, default);
 
             StageOutcome[] outcomes =
             [
@@ -114,7 +114,7 @@ public sealed class CompatibilityTests : LabScenario
                 await build.PreviewAsync(default),
                 await PushToEcr.PreviewAsync(context, build, default),
                 await RollService.PreviewAsync(context, build, default),
-                (await new ProvisionInfra(context).PreviewAsync(Quiet, default)).Outcome,
+                (await new ProvisionInfra(context).PreviewAsync(NoProgress, default)).Outcome,
             ];
             Assert.All(outcomes, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
             Assert.Equal((built.Value.Tag, pushed.Value.Digest), await build.LookAsync(default));
@@ -126,7 +126,7 @@ public sealed class CompatibilityTests : LabScenario
     {
         Assert.False((await new Plan(context).RunAsync(null, default)).Changes);
         Assert.Contains("es-a1", await new Curl(cluster).RunAsync("/_cat/nodes", default));
-        Assert.NotEmpty((await new Verify(context, cluster).RunAsync(write: false, Quiet, default)).Value.Checks);
+        Assert.NotEmpty((await new Verify(context, cluster).RunAsync(write: false, NoProgress, default)).Value.Checks);
 
         var json = new StringWriter();
         await new Pipeline.Status(context, cluster, watch: false, json: true).RunAsync(Terminal.Create(json, true, _ => null), default);
@@ -150,12 +150,12 @@ public sealed class CompatibilityTests : LabScenario
         using var http = await lab.HttpAsync();
         (await http.PutAsJsonAsync("books/_doc/1?refresh", new { title = "Book 1" })).EnsureSuccessStatusCode();
         await http.GetStringAsync("_cluster/health/books?wait_for_status=green&timeout=90s");
-        Assert.Contains("SUCCESS", (await new Snapshot(context, cluster).RunAsync(Quiet, default)).Summary);
-        Assert.StartsWith("books was restored", (await new RestoreDrill(context, cluster, null).RunAsync(Quiet, default)).Summary);
+        Assert.Contains("SUCCESS", (await new Snapshot(context, cluster).RunAsync(NoProgress, default)).Summary);
+        Assert.StartsWith("books was restored", (await new RestoreDrill(context, cluster, null).RunAsync(NoProgress, default)).Summary);
 
         var restore = new RestoreData(context, cluster, RestoreRequest.Read(indices: "books", prefix: "old-"), messages.Add);
         Assert.Equal(StageResult.Planned, (await restore.PreviewAsync(default)).Result);
-        await restore.RunAsync(Quiet, default);
+        await restore.RunAsync(NoProgress, default);
         Assert.Contains("Book 1", await http.GetStringAsync("old-books/_doc/1"));
     }
 
@@ -165,7 +165,7 @@ public sealed class CompatibilityTests : LabScenario
         Assert.Equal(StageResult.Unchanged, (await new RefreshInstances(context, cluster).PreviewAsync(default)).Result);
         Assert.Equal(StageResult.Planned, (await new Destroy(context, []).PreviewAsync()).Result);
         Assert.Equal(StageResult.Planned, new Drill(context, "node", null).Preview().Result);
-        Assert.Equal("PinAmi", (await new PinAmi(context).PreviewAsync(Quiet, default)).Stage);
+        Assert.Equal("PinAmi", (await new PinAmi(context).PreviewAsync(NoProgress, default)).Stage);
         Assert.Throws<InputException>(() => new Drill(context, "meteor", null));
         await Assert.ThrowsAsync<InputException>(() => new WipeSlot(context, cluster, "es-z9").PreviewAsync(default));
     }
@@ -177,16 +177,16 @@ public sealed class CompatibilityTests : LabScenario
 
         Func<Task>[] mutatingCommands =
         [
-            () => new Rollback(context, cluster).RunAsync(Quiet, default),
-            () => new RotateSecrets(context, cluster).RunAsync(Quiet, default),
-            () => new RefreshInstances(context, cluster).RunAsync(Quiet, default),
-            () => new WipeSlot(context, cluster, "es-a1").RunAsync(Quiet, default),
-            () => new Drill(context, "node", null).RunAsync(cluster, Quiet, default),
+            () => new Rollback(context, cluster).RunAsync(NoProgress, default),
+            () => new RotateSecrets(context, cluster).RunAsync(NoProgress, default),
+            () => new RefreshInstances(context, cluster).RunAsync(NoProgress, default),
+            () => new WipeSlot(context, cluster, "es-a1").RunAsync(NoProgress, default),
+            () => new Drill(context, "node", null).RunAsync(cluster, NoProgress, default),
         ];
         foreach (var change in mutatingCommands) await Assert.ThrowsAsync<RollLockedException>(change);
 
         // The released SmokeTestCluster class has never needed the lock.
-        await new SmokeTestCluster(context, cluster).RunAsync(Quiet, default, writeProbe: false);
+        await new SmokeTestCluster(context, cluster).RunAsync(NoProgress, default, writeProbe: false);
     }
 
     /// <summary>Returns the outermost types of an assembly whose code calls a released class.</summary>

@@ -12,12 +12,12 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
 
     private AwsClients OwnClients => field ??= new(Lab.Settings);
 
-    private AwsClients Other => field ??= new(Lab.Settings);
+    private AwsClients OtherClients => field ??= new(Lab.Settings);
 
     public void Dispose()
     {
         OwnClients.Dispose();
-        Other.Dispose();
+        OtherClients.Dispose();
     }
 
     /// <summary>Each character is a value to write, and a dash is a deletion.</summary>
@@ -31,7 +31,7 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     [InlineData("", "ab-c", "c", 1)]
     public async Task Reads_OfEveryKindAfterOwnWrites_ReturnTheLastWrite(string initialWrites, string writes, string? value, long version)
     {
-        await ChangeAsync(Other, initialWrites);
+        await ChangeAsync(OtherClients, initialWrites);
         await PassAMinuteAsync();
         OwnClients.Facts.IsCaching = true;
         StaleSsm.Begin(Lab, StaleSsm.Lag);
@@ -49,7 +49,8 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     [Fact]
     public async Task Listing_WithANewSecretOnItsSecondPage_HasThatSecret()
     {
-        for (var number = 0; number < 12; number++) await StoreOf(Other).WriteAsync($"{Path}/{number}", "a", false, Lab.Cancellation);
+        for (var number = 0; number < 12; number++)
+            await StoreOf(OtherClients).WriteAsync($"{Path}/{number}", "a", false, Lab.Cancellation);
         StaleSsm.Begin(Lab, StaleSsm.Lag);
         await StoreOf(OwnClients).WriteSecretAsync(Name, "a secret", overwrite: false, Lab.Cancellation);
         await StoreOf(OwnClients).WriteSecretAsync($"{Path}-2/value", "a secret", overwrite: false, Lab.Cancellation);
@@ -63,7 +64,7 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     [InlineData("a", "-")]
     public async Task Read_WhenSsmDoesNotCatchUp_FailsOnlyForTheWriter(string initialWrites, string writes)
     {
-        await ChangeAsync(Other, initialWrites);
+        await ChangeAsync(OtherClients, initialWrites);
         await PassAMinuteAsync();
         StaleSsm.Begin(Lab, TimeSpan.FromHours(1));
         await ChangeAsync(OwnClients, writes);
@@ -71,7 +72,7 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
         var failure = await Assert.ThrowsAsync<StageException>(() => ReadAsync(OwnClients));
 
         Assert.Contains($"SSM does not show this run's change to {Name}", failure.Message);
-        Assert.Equal(initialWrites, await ReadAsync(Other) ?? "");
+        Assert.Equal(initialWrites, await ReadAsync(OtherClients) ?? "");
     }
 
     [Theory]
@@ -87,7 +88,7 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
         await ReadAsync(OwnClients);
         await PassAMinuteAsync();
 
-        await ChangeAsync(Other, laterWrites);
+        await ChangeAsync(OtherClients, laterWrites);
 
         Assert.Equal(value, await ReadAsync(OwnClients));
     }
@@ -96,7 +97,7 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     public async Task Read_AfterACreateThatFoundTheNameTaken_WaitsForTheValue()
     {
         StaleSsm.Begin(Lab, StaleSsm.Lag);
-        await ChangeAsync(Other, "a");
+        await ChangeAsync(OtherClients, "a");
 
         Assert.False(await StoreOf(OwnClients).WriteAsync(Name, "b", overwrite: false, Lab.Cancellation));
         Assert.Equal("a", await ReadAsync(OwnClients));

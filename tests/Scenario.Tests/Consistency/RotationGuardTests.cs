@@ -8,7 +8,7 @@ namespace Quorum.Scenarios.Consistency;
 /// <summary>A rotation drops the old CA only when ECS shows that no slot needs it.</summary>
 public sealed class RotationGuardTests : LabScenario
 {
-    private const string State = "/tls/state", SecondRoll = "roll 2 of 3";
+    private const string TlsStateSuffix = "/tls/state", SecondRollMessage = "roll 2 of 3";
 
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 
@@ -18,7 +18,7 @@ public sealed class RotationGuardTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RotateSecrets_WhileSsmReturnsTheFormerStep_SkipsNoRoll()
     {
-        StaleSsm.Begin(Lab, StaleSsm.Lag, nameSuffix: State);
+        StaleSsm.Begin(Lab, StaleSsm.Lag, nameSuffix: TlsStateSuffix);
 
         var run = await Lab.MustAsync("RotateSecrets");
 
@@ -79,7 +79,7 @@ public sealed class RotationGuardTests : LabScenario
     /// <summary>Writes the previous step back while the second roll determines its goal, so that the roll finds nothing to do.</summary>
     private Task<LabRun> RotateWithStaleStateAsync(int staleRollCount)
     {
-        var name = Lab.Settings.ParameterPath + State;
+        var name = Lab.Settings.ParameterPath + TlsStateSuffix;
         Parameter? correctState = null;
         return Lab.RunAsync(["RotateSecrets"], new() { OnOutput = text => Lab.World.Do(() => WriteStaleState(text)) });
 
@@ -88,7 +88,7 @@ public sealed class RotationGuardTests : LabScenario
             if (string.IsNullOrWhiteSpace(text)) return;
             if (correctState is not null) Parameters.Put(correctState);
 
-            correctState = text.Contains(SecondRoll) && staleRollCount-- > 0 ? Parameters.Find(name) : null;
+            correctState = text.Contains(SecondRollMessage) && staleRollCount-- > 0 ? Parameters.Find(name) : null;
             if (correctState is not null) Parameters.Put(Parameters.Find(name, correctState.Version - 1)!);
         }
     }

@@ -8,7 +8,7 @@ namespace Quorum.Scenarios.Consistency;
 public sealed class StaleLockTests : LabScenario
 {
     private const int Rounds = 20, CompetingRuns = 3;
-    private const string Record = "/roll/test";
+    private const string CounterRecord = "/roll/test";
 
     private int _holders, _acquisitions;
 
@@ -44,10 +44,10 @@ public sealed class StaleLockTests : LabScenario
         {
             await using var hold = await run.Lock.HoldAsync(Lab.Cancellation);
             Assert.True(++_holders == 1, "two runs hold the lock");
-            Assert.Equal($"{_acquisitions}", await run.Records.ReadAsync(Record, Lab.Cancellation) ?? "0");
+            Assert.Equal($"{_acquisitions}", await run.Records.ReadAsync(CounterRecord, Lab.Cancellation) ?? "0");
 
             await Lab.Clock.Delay(TimeSpan.FromSeconds(4), Lab.Cancellation);
-            await run.Records.WriteAsync(Record, $"{++_acquisitions}", Lab.Cancellation);
+            await run.Records.WriteAsync(CounterRecord, $"{++_acquisitions}", Lab.Cancellation);
             _holders--;
             return true;
         }

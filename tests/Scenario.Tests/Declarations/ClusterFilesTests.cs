@@ -289,7 +289,7 @@ public sealed class ClusterFilesTests : LabScenario
         (context, cluster) => new ClusterDeclarations(context).PlanAsync(cluster, default), Lab.SettingsFor(options))).Text;
 
     private Task<StageOutcome> ApplyAsync() => Lab.OnClusterAsync((context, cluster) =>
-        new ClusterDeclarations(context).ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default));
+        new ClusterDeclarations(context).ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.SilentProgress, default));
 
     private async Task<bool> CanLogInAsync(string? login)
     {

@@ -40,7 +40,7 @@ internal sealed class DeclaredCluster(Lab lab)
 
     public Task<StageOutcome> ApplyAsync() => lab.OnClusterAsync((context, cluster) =>
         new ClusterDeclarations(context)
-            .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default));
+            .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.SilentProgress, default));
 
     public Task<DriftReport> DriftAsync() =>
         lab.OnClusterAsync((_, cluster) => DriftReport.ReadAsync(cluster, default));

@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.Declarations;
 /// <summary>A person without AWS permissions gets a login, and Quorum does not reset a password that the person has changed.</summary>
 public sealed class OwnPasswordTests : LabScenario
 {
-    private const string ChosenPassword = "only ada knows this", Ada = "Reader --reader-name ada";
+    private const string ChosenPassword = "only ada knows this", AdaCommand = "Reader --reader-name ada";
 
     private static readonly string ChangedAuthHeader = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"ada-a:{ChosenPassword}"))}";
 
@@ -21,8 +21,8 @@ public sealed class OwnPasswordTests : LabScenario
     {
         using var logins = await LabLogins.CreateAsync(Lab);
         await GrantReadAsync("shop-*");
-        Assert.Contains($"--name {logins.Names.Login("ada")} ", (await Lab.MustAsync(Ada)).Output);
-        var first = await ChangePasswordAsync(logins);
+        Assert.Contains($"--name {logins.Names.Login("ada")} ", (await Lab.MustAsync(AdaCommand)).Output);
+        var originalAuthHeader = await ChangePasswordAsync(logins);
 
         Assert.Equal("none", (await Cluster.DriftAsync()).IssueText);
         await GrantReadAsync("logs-*");
@@ -31,12 +31,12 @@ public sealed class OwnPasswordTests : LabScenario
         await Lab.MustAsync("RestoreData --restore-features security");
 
         Assert.Equal(200, await logins.StatusAsync(ChangedAuthHeader));
-        Assert.Equal(401, await logins.StatusAsync(first));
+        Assert.Equal(401, await logins.StatusAsync(originalAuthHeader));
 
         async Task GrantReadAsync(string indices)
         {
             if (isDeclared) Cluster.ReplaceFiles(("users.yml", $"ada: {{read: ['{indices}'], own_password: true}}"));
-            await Lab.MustAsync(isDeclared ? "Deploy" : $"{Ada} --reader-indices {indices}");
+            await Lab.MustAsync(isDeclared ? "Deploy" : $"{AdaCommand} --reader-indices {indices}");
         }
     }
 
@@ -51,7 +51,8 @@ public sealed class OwnPasswordTests : LabScenario
         await Lab.MustAsync("Snapshot");
 
         // After two rotations, the login uses its original user name again.
-        foreach (var action in new[] { "rotate", "retire", "rotate", "retire" }) await Lab.MustAsync($"{Ada} --login-action {action}");
+        foreach (var action in new[] { "rotate", "retire", "rotate", "retire" })
+            await Lab.MustAsync($"{AdaCommand} --login-action {action}");
         await Lab.MustAsync("RestoreData --restore-features security");
 
         Assert.Equal(401, await logins.StatusAsync(ChangedAuthHeader));
@@ -85,8 +86,10 @@ public sealed class OwnPasswordTests : LabScenario
     /// <returns>The Authorization header with the original password.</returns>
     private static async Task<string?> ChangePasswordAsync(LabLogins logins)
     {
-        var first = await logins.BasicAuthAsync("ada");
-        Assert.Equal(200, await logins.StatusAsync(first, "POST /_security/user/ada-a/_password", new { password = ChosenPassword }));
-        return first;
+        var originalAuthHeader = await logins.BasicAuthAsync("ada");
+        Assert.Equal(
+            200,
+            await logins.StatusAsync(originalAuthHeader, "POST /_security/user/ada-a/_password", new { password = ChosenPassword }));
+        return originalAuthHeader;
     }
 }

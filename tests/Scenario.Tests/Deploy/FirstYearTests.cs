@@ -13,9 +13,9 @@ namespace Quorum.Scenarios.Deploy;
 [NeedsProcess("the port of Connect", Tier.Scheduled)]
 public sealed class FirstYearTests : LabScenario
 {
-    private const string Deploy = "./build.sh Deploy --profile prod", Indices = "/_cat/indices?v&s=store.size:desc";
-    private const string Shop = "./build.sh Application --profile prod --application-name shop";
-    private const string Ann = "./build.sh Reader --reader-name ann";
+    private const string Deploy = "./build.sh Deploy --profile prod", CatIndicesPath = "/_cat/indices?v&s=store.size:desc";
+    private const string ShopCommand = "./build.sh Application --profile prod --application-name shop";
+    private const string AnnCommand = "./build.sh Reader --reader-name ann";
 
     private readonly Page _accessPage = new("docs/guides/access.md");
 
@@ -31,9 +31,9 @@ public sealed class FirstYearTests : LabScenario
         var old = Lab;
         foreach (var (path, text) in _page.Files) old.Copy.Write(path, text);
         await old.DeployAsync(UpgradeTests.To(old, "8.16.4"));
-        await RunLoginCommandAsync(old, _page.Take(Shop));
-        await RunLoginCommandAsync(old, _accessPage.Take($"{Ann} --reader-indices \"shop-*\""));
-        await RunLoginCommandAsync(old, _accessPage.Take($"{Ann} --login-action remove"));
+        await RunLoginCommandAsync(old, _page.Take(ShopCommand));
+        await RunLoginCommandAsync(old, _accessPage.Take($"{AnnCommand} --reader-indices \"shop-*\""));
+        await RunLoginCommandAsync(old, _accessPage.Take($"{AnnCommand} --login-action remove"));
         await SendAsync(old, "shop", "PUT /shop-books/_doc/1?refresh {}");
 
         Assert.Contains("heap.percent", await CurlAsync(old, "/_cat/nodes?v&s=cpu:desc&h=name,cpu,load_1m,heap.percent"));
@@ -76,8 +76,8 @@ public sealed class FirstYearTests : LabScenario
         var restored = await newLab.RestoreAsync(_page.Take("./build.sh RestoreData --profile prod --restore-from moved/"));
 
         Assert.Contains("1 index with the original's checksum", restored.Summary);
-        Assert.Contains("shop-books", await CurlAsync(newLab, Indices));
-        await RunLoginCommandAsync(newLab, _page.Take(Shop));
+        Assert.Contains("shop-books", await CurlAsync(newLab, CatIndicesPath));
+        await RunLoginCommandAsync(newLab, _page.Take(ShopCommand));
         await SendAsync(newLab, "shop", "GET /shop-books/_doc/1");
     }
 
@@ -99,23 +99,25 @@ public sealed class FirstYearTests : LabScenario
     /// <summary>Sends a request (method, path and body) with the curl command that Connect prints, and asserts that it succeeds.</summary>
     private static async Task SendAsync(Lab lab, string account, string request)
     {
-        using var end = new CancellationTokenSource();
+        using var disconnect = new CancellationTokenSource();
         var (port, words) = (RepositoryCopy.FreePort(), request.Split(' '));
-        var token = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var curlConfigFile = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = lab.OnClusterAsync(
             (context, cluster) =>
-                new ConnectCommand($"{port}", account).RunOnAsync(context, cluster, onMessage: OnOutputLine, cancellation: end.Token));
-        await await Task.WhenAny(connect, token.Task);
+                new ConnectCommand($"{port}", account)
+                    .RunOnAsync(context, cluster, onMessage: OnOutputLine, cancellation: disconnect.Token));
+        await await Task.WhenAny(connect, curlConfigFile.Task);
         string[] body = words is [_, _, var json] ? ["-H", "Content-Type: application/json", "-d", json] : [];
-        string[] arguments = ["--fail-with-body", "-K", await token.Task, "-X", words[0], $"http://127.0.0.1:{port}{words[1]}", .. body];
+        string[] arguments =
+            ["--fail-with-body", "-K", await curlConfigFile.Task, "-X", words[0], $"http://127.0.0.1:{port}{words[1]}", .. body];
         var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", lab.Root, arguments, null));
-        await end.CancelAsync();
+        await disconnect.CancelAsync();
         await connect;
         Assert.True(curl.ExitCode == 0, $"{request}: {curl.All}");
 
         void OnOutputLine(string line)
         {
-            if (line.Trim().Split(' ') is ["curl", "-K", var file, ..]) token.SetResult(file);
+            if (line.Trim().Split(' ') is ["curl", "-K", var file, ..]) curlConfigFile.SetResult(file);
         }
     }
 }

@@ -57,7 +57,7 @@ public sealed class NewAccountTests : LabScenario
         var task = KibanaTask.Of("kibana", settings);
 
         // No node is running, so Quorum cannot create Kibana's service token.
-        var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Lab.Quiet, default));
+        var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Lab.SilentProgress, default));
 
         Assert.StartsWith("The roll is done, but Kibana's deployment did not finish.", new AfterRollException(failure).Message);
     }
@@ -105,7 +105,7 @@ public sealed class NewAccountTests : LabScenario
         using var requests = new SentRequests(settings.LocalEndpoint);
         using var context = new StageContext(settings, Lab.Clock);
         await DeregisterAsync(context, "es-a1");
-        await context.Bastion.AwaitAsync(first: true, Lab.Quiet, default);
+        await context.Bastion.AwaitAsync(first: true, Lab.SilentProgress, default);
         var cluster = await context.ReadClusterAsync(default);
 
         var nodes = await cluster.NodesAsync(default);

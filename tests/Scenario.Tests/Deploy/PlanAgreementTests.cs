@@ -13,7 +13,7 @@ namespace Quorum.Scenarios.Deploy;
 /// </summary>
 public sealed class PlanAgreementTests
 {
-    private const string Waits = "warning: the roll would wait";
+    private const string WaitWarning = "warning: the roll would wait";
 
     /// <summary>Each of these failure scenarios is refused by a different guard.</summary>
     private static readonly string[] SampledScenarios = ["quorum-lost", "security-away", "flood-stage"];
@@ -128,7 +128,9 @@ public sealed class PlanAgreementTests
         Assert.True(plan.Succeeded == dryRun.Succeeded, $"The plan and the dry run disagree.\n{all}");
         if (deploy.Succeeded) Assert.True(plan.Succeeded, $"The plan fails, but Deploy succeeds.\n{all}");
         else if (!plan.Succeeded) Assert.True(PrintedRefusal.HaveSameReason(plan.Output, deploy.Output), $"The reasons differ.\n{all}");
-        else Assert.True(HasStoppedANode(deploy) || (HasWaited(lab, deploy) && plan.Output.Contains(Waits)), $"Only Deploy fails.\n{all}");
+        else Assert.True(
+            HasStoppedANode(deploy) || (HasWaited(lab, deploy) && plan.Output.Contains(WaitWarning)),
+            $"Only Deploy fails.\n{all}");
     }
 
     private static bool HasStoppedANode(RecordedRun deploy) => deploy.Writes.Any(write => write.StopsANode);

@@ -20,7 +20,8 @@ internal sealed class Recording(Lab lab, string name) : IDisposable
         lab.Conditions.Exchanges = null;
 
         _outputLog.Append($"$ {command}\n{run!.Output}\n");
-        _callLog.Append($"$ {command}\n").AppendJoin("", calls.Select(call => $"{call.Node ?? "aws"} {call.Call} {call.ReadContent}\n"));
+        _callLog.Append($"$ {command}\n")
+            .AppendJoin("", calls.Select(call => $"{call.Node ?? "aws"} {call.Call} {call.ReadRequestText}\n"));
         return new(run.Succeeded, run.Output, calls, runner.Writes);
     }
 

@@ -45,7 +45,7 @@ public sealed class RunbookTests : LabScenario
         Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(each => each.Name));
         Assert.Contains(slot.Inventory.Volumes, volume => volume.Id == slot.Volume.Id);
 
-        slot.Apply(struck => struck.Inventory.ClosedZones.Clear());
+        slot.Apply(affected => affected.Inventory.ClosedZones.Clear());
         await RunAsync("Deploy --allow es-c1-data");
         Assert.DoesNotContain(slot.Inventory.Volumes, volume => volume.Id == slot.Volume.Id);
         Assert.Equal(Lab.BookCount, await (await Lab.ClientAsync()).CountAsync(Lab.Books, Lab.Cancellation));
@@ -95,22 +95,22 @@ public sealed class RunbookTests : LabScenario
     {
         var ssm = Lab.Settings with { Access = "ssm" };
         var bastion = (await Lab.BastionAsync())!;
-        var lost = bastion.Placement.AvailabilityZone;
+        var lostZone = bastion.Placement.AvailabilityZone;
         await Lab.SetZonesAvailableAsync(false, "abc");
         var slots = await Lab.InstancesAsync("running");
-        await Lab.TerminateAsync(slots.Where(slot => slot.Placement.AvailabilityZone == lost).Append(bastion));
+        await Lab.TerminateAsync(slots.Where(slot => slot.Placement.AvailabilityZone == lostZone).Append(bastion));
 
         var status = await Lab.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
         Assert.Equal(2, status.Zones.SelectMany(zone => zone.Slots).Count(slot => slot.InCluster));
         var plan = await Lab.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), ssm);
-        Assert.Contains($"es-{lost[^1]}1", plan.Roll, StringComparison.Ordinal);
+        Assert.Contains($"es-{lostZone[^1]}1", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("quorum:slot", (await Lab.LastSsmTargetAsync()).Tags.Select(tag => tag.Key));
 
-        await Lab.SetZonesAvailableAsync(true, "abc".Replace($"{lost[^1]}", ""));
+        await Lab.SetZonesAvailableAsync(true, "abc".Replace($"{lostZone[^1]}", ""));
         Amazon.EC2.Model.Instance? next;
         while ((next = await Lab.BastionAsync()) is null) await Lab.PauseAsync();
-        Assert.NotEqual(lost, next.Placement.AvailabilityZone);
+        Assert.NotEqual(lostZone, next.Placement.AvailabilityZone);
         do await Lab.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
         while ((await Lab.LastSsmTargetAsync()).InstanceId != next.InstanceId);
 
@@ -144,7 +144,7 @@ public sealed class RunbookTests : LabScenario
         var shrinkRefusal = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync());
         Assert.Contains("es-a1 has 1000 GiB, but the settings specify 100 GiB", shrinkRefusal.Message, StringComparison.Ordinal);
         var ec2Refusal = await Assert.ThrowsAnyAsync<StageException>(
-            () => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.Quiet, default));
+            () => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.SilentProgress, default));
         Assert.Contains("New size cannot be smaller than existing size", ec2Refusal.Message, StringComparison.Ordinal);
         await Lab.FollowAsync(shrinkRefusal, "ProvisionInfra");
         Lab.Copy.Configure(("VolumeSize", "1000"));

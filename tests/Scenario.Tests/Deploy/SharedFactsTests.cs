@@ -49,7 +49,7 @@ public sealed class SharedFactsTests : LabScenario
         Assert.True(deploy.Succeeded, deploy.Output);
         var listing = Assert.Single(
             Lab.Conditions.Exchanges, call => call.Call.EndsWith(".ListContainerInstances", StringComparison.Ordinal));
-        Assert.Contains("agentConnected==true", listing.ReadContent);
+        Assert.Contains("agentConnected==true", listing.ReadRequestText);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class SharedFactsTests : LabScenario
     private static string RepeatedCalls(List<RecordedExchange> calls)
     {
         Assert.NotEmpty(calls);
-        return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.ReadContent}").Where(callCount => callCount.Value > 1));
+        return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.ReadRequestText}").Where(callCount => callCount.Value > 1));
     }
 
     private Task<LabRun> DeployAsync(string afterOutput, Action action) => Lab.RunAsync(["Deploy"], new()

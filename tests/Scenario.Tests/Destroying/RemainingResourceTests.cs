@@ -60,7 +60,7 @@ public sealed class RemainingResourceTests : LabScenario
     {
         Lab.AddProfile("second", ("ClusterName", $"{Lab.ClusterName}-2"));
         await Lab.MustAsync("Deploy --profile second");
-        var secondClusterBackups = await Lab.SnapshotNamesAsync(BackedUpCluster.Backup);
+        var secondClusterBackups = await Lab.SnapshotNamesAsync(BackedUpCluster.BackupRepository);
         await Lab.MustAsync($"LocalUp --profile {Lab.DefaultProfile}");
         await Lab.StopAsync("es-a1");
         await Lab.MustAsync($"WipeSlot --slot-to-wipe es-a1 --new-volume --confirm {Lab.ClusterName}");
@@ -81,6 +81,6 @@ public sealed class RemainingResourceTests : LabScenario
         var files = Directory.GetFiles(Lab.Settings.LocalBackupFolder, "*", SearchOption.AllDirectories);
         Assert.All(files, file => Assert.Contains($"{Lab.ClusterName}-2", file));
         await Lab.MustAsync("Status --profile second");
-        Assert.Contains(secondClusterBackups[0], await Lab.SnapshotNamesAsync(BackedUpCluster.Backup));
+        Assert.Contains(secondClusterBackups[0], await Lab.SnapshotNamesAsync(BackedUpCluster.BackupRepository));
     }
 }

@@ -36,8 +36,8 @@ internal static class AllEndToEndTests
     public static List<EndToEndTest> InOrder { get; } =
     [
         .. OnCluster(ShapeWithNodes(6), [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All]),
-        .. OnCluster(ShapeWithNodes(6, "8.16.6"), RollTests.Upgrade8),
-        .. OnCluster(ShapeWithNodes(6, "7.17.29"), RollTests.Upgrade7),
+        .. OnCluster(ShapeWithNodes(6, "8.16.6"), RollTests.UpgradeWithin8),
+        .. OnCluster(ShapeWithNodes(6, "7.17.29"), RollTests.UpgradeFrom7),
         .. OnCluster(ShapeWithNodes(3), MajorVersionTests.Upgrade),
         .. OnCluster(ShapeWithNodes(3, Lab.NextMajor), [MajorVersionTests.FirstDeployment]),
         .. OnCluster(ShapeWithNodes(3), MoveTests.From7To8),

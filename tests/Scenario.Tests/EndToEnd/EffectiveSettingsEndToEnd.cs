@@ -8,9 +8,9 @@ namespace Quorum.Scenarios.EndToEnd;
 /// <summary>Sets each setting that a guard reads in several spellings, and compares our reading with what the master decides.</summary>
 internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 {
-    private const string Low = "disk.watermark.low";
-    private const string ByteWatermarks = "disk.watermark.high=2gb;disk.watermark.flood_stage=1gb;" + Low;
-    private const string RatioWatermarks = "disk.watermark.high=98%;disk.watermark.flood_stage=99%;" + Low;
+    private const string LowSetting = "disk.watermark.low";
+    private const string ByteWatermarks = "disk.watermark.high=2gb;disk.watermark.flood_stage=1gb;" + LowSetting;
+    private const string RatioWatermarks = "disk.watermark.high=98%;disk.watermark.flood_stage=99%;" + LowSetting;
     private const string ConcurrentRecoveries = "node_concurrent_recoveries";
     private const string Incoming = "node_concurrent_incoming_recoveries", Outgoing = "node_concurrent_outgoing_recoveries";
 
@@ -32,9 +32,9 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         await CompareAsync(
             "disk_threshold", TeamSettingsTests.OldSlot, IsDiskFullAsync,
             $"{RatioWatermarks}=0.91", $"{RatioWatermarks}=93.5%", $"{RatioWatermarks}=9.4e-1", $"{RatioWatermarks}=0.94d",
-            $"{RatioWatermarks}=95%;!{Low}=70%", $"{Low}=85%",
+            $"{RatioWatermarks}=95%;!{LowSetting}=70%", $"{LowSetting}=85%",
             $"{ByteWatermarks}=1T", $"{ByteWatermarks}=10 GB ", $"{ByteWatermarks}=10240m",
-            $"{Low}.max_headroom=200GB", $"{Low}.max_headroom=1t", "enable=all");
+            $"{LowSetting}.max_headroom=200GB", $"{LowSetting}.max_headroom=1t", "enable=all");
         await CompareAsync(
             "enable", "es-b1", async () => (await ReadAsync()).Allocation != AllocationEnable.All,
             "enable=NONE", "enable=Primaries", "enable=NEW_PRIMARIES", "enable=none;!enable=ALL");

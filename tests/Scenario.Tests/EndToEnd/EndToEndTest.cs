@@ -19,7 +19,7 @@ internal sealed record EndToEndTest(string Name, string Description, Func<Lab, T
     public bool KeepsStreams { get; init; }
 
     /// <summary>A deprecation warning that must occur, because the test's own indices use a deprecated feature.</summary>
-    public string? PlantedWarning { get; init; }
+    public string? ExpectedDeprecation { get; init; }
 
     /// <summary>Creates an end-to-end test from a scenario that normally runs on simulated nodes.</summary>
     public static EndToEndTest Of<T>(string name, string description, Func<T, Task> scenario) where T : LabScenario, new() =>

@@ -34,7 +34,7 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
         var result = await cluster.RunAsync(test);
 
         var warnings = deprecations.Warnings.ToList();
-        if (test.PlantedWarning is { } expectedWarning)
+        if (test.ExpectedDeprecation is { } expectedWarning)
         {
             var matchCount = warnings.RemoveAll(warning => warning.Contains(expectedWarning, StringComparison.Ordinal));
             Assert.True(matchCount > 0, $"no node has warned: {expectedWarning}");

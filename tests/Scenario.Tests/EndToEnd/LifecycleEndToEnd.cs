@@ -11,7 +11,7 @@ internal static class LifecycleEndToEnd
         ? QuorumSettings.OfficialImages + Lab.DefaultVersion
         : $"quorum.test/elasticsearch-lifecycle:{Lab.DefaultVersion}";
 
-    private const string Tiers = """
+    private const string TieredNodeGroups = """
         {"data":{"Roles":"master data_hot data_content ingest"},"warm":{"Roles":"data_warm","PerZone":1}}
         """;
 
@@ -80,7 +80,7 @@ internal static class LifecycleEndToEnd
         await ResetAsync(ilm);
         await series.BeginAsync();
         await series.ShrinkAsync();
-        lab.Set("NodeGroups", Tiers);
+        lab.Set("NodeGroups", TieredNodeGroups);
 
         await lab.MustAsync("Deploy");
         await ilm.WriteAsync(series.Name, Ilm.Documents);

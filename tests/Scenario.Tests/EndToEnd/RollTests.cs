@@ -19,7 +19,7 @@ internal static class RollTests
             ConfigRollAsync),
     ];
 
-    public static readonly IReadOnlyList<EndToEndTest> Upgrade8 =
+    public static readonly IReadOnlyList<EndToEndTest> UpgradeWithin8 =
     [
         new("first-deployment-8.16", "six nodes of 8.16.6 form one cluster", FirstDeployAsync),
         new("upgrade-8.16-8.17", "8.16.6 → 8.17.2 is rolled: nothing lost, never red, one zone at a time", UpgradeTest("8.17.2")),
@@ -29,7 +29,7 @@ internal static class RollTests
         },
     ];
 
-    public static readonly IReadOnlyList<EndToEndTest> Upgrade7 =
+    public static readonly IReadOnlyList<EndToEndTest> UpgradeFrom7 =
     [
         new("first-deployment-7.17", "six nodes of 7.17.29 form one cluster", FirstDeployAsync),
         new("refuse-7.17-9", "7.17.29 → 9.x is refused before anything changes", RefusedVersionTest("9.0.0")),
@@ -47,7 +47,7 @@ internal static class RollTests
     private static async Task<EndToEndResult> RunNaiveLoopAsync(Lab lab)
     {
         await lab.RemoveSecurityReplicaAsync();
-        var restarts = await ScriptedRoll.WithoutWaitingAsync(lab);
+        var restarts = await ScriptedRoll.RunWithoutWaitingAsync(lab);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         await lab.SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
         await lab.UntilAsync(Lab.IsGreenAndComplete);

@@ -17,13 +17,13 @@ public sealed class SharedCluster : IAsyncDisposable
     private string? _cluster;
     private BaselineState? _baseline;
     private PosixSignalRegistration? _onSigterm;
-    private Task? _removal;
+    private Task? _sigtermCleanup;
 
     /// <summary>Prepares a cluster in the state that the test needs.</summary>
     /// <returns>A description of whether the cluster is new or reused.</returns>
     internal async Task<string> PrepareAsync(EndToEndTest test)
     {
-        Require(_removal is null, "the run was ended");
+        Require(_sigtermCleanup is null, "the run was ended");
         var recreateReason = await ResetOrExplainAsync(test);
         if (recreateReason is not null) await OpenAsync(test);
 
@@ -41,7 +41,7 @@ public sealed class SharedCluster : IAsyncDisposable
         return result;
     }
 
-    public ValueTask DisposeAsync() => new(_removal ?? CloseAsync());
+    public ValueTask DisposeAsync() => new(_sigtermCleanup ?? CloseAsync());
 
     private async Task CloseAsync()
     {
@@ -74,8 +74,8 @@ public sealed class SharedCluster : IAsyncDisposable
 
     private void CloseOnSigterm()
     {
-        _removal = CloseAsync();
-        _removal.Wait();
+        _sigtermCleanup = CloseAsync();
+        _sigtermCleanup.Wait();
     }
 
     private async Task RunPrerequisitesAsync(EndToEndTest test)

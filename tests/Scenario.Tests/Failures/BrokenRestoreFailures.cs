@@ -12,7 +12,7 @@ namespace Quorum.Scenarios.Failures;
 /// <summary>Scenarios that begin with an interrupted restore.</summary>
 internal static class BrokenRestoreFailures
 {
-    private const string Copy = $"quorum-refill-{Notes}";
+    private const string TemporaryCopy = $"quorum-refill-{Notes}";
 
     public static readonly FailureScenario[] All =
     [
@@ -53,7 +53,7 @@ internal static class BrokenRestoreFailures
             Require(!(await lab.RunAsync(confirmedRestore, interruptAt: " notes[0,1,2]")).Succeeded, "it was not interrupted");
             await RequireWritesBlockedAsync(lab);
             await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");
-            await lab.GetAsync($"/{Copy}/_count");
+            await lab.GetAsync($"/{TemporaryCopy}/_count");
         })
         {
             OnRealNodes = true,
@@ -95,7 +95,7 @@ internal static class BrokenRestoreFailures
         var copies = await client.ShardsAsync(lab.Cancellation);
         int[] lost = [.. copies.Where(copy => copy.Index == Notes && !copy.Serves).Select(copy => copy.Shard)];
         var snapshot = await SnapshotOfNotesAsync(lab);
-        await client.RestoreAsync("quorum", snapshot, new([Notes], Copy), lab.Cancellation);
+        await client.RestoreAsync("quorum", snapshot, new([Notes], TemporaryCopy), lab.Cancellation);
         await WriteLegacyRecordAsync(lab, new() { [Notes] = lost });
         foreach (var shard in lost)
             await lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$$"""
@@ -111,7 +111,7 @@ internal static class BrokenRestoreFailures
 
         await lab.MustAsync("Snapshot");
         await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");
-        await lab.GetAsync($"/{Copy}/_count");
+        await lab.GetAsync($"/{TemporaryCopy}/_count");
     }
 
     private static async Task RequireWritesBlockedAsync(Lab lab)

@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.Failures;
 /// <summary>Scenarios in which slots, volumes or disks fail.</summary>
 internal static class ClusterFailures
 {
-    private const string Password = "refuses Quorum's own password";
+    private const string PasswordRefusedMessage = "refuses Quorum's own password";
     private const string Destroy = $"Destroy --confirm {Lab.ClusterName} --delete-data es-a1-data+es-b1-data+es-c1-data";
 
     public static readonly FailureScenario[] All =
@@ -33,7 +33,7 @@ internal static class ClusterFailures
             OnRealNodes = true,
             ExpectedOutput =
                 ["No slot was touched, because es-a1 runs, but cannot join", "why: its volume es-a1-data holds the data of cluster"],
-            ForbiddenOutput = [Password],
+            ForbiddenOutput = [PasswordRefusedMessage],
         },
         new("masters-deleted", "Destroy deleted only the masters' volumes, and Deploy makes a new cluster", DeleteMastersAsync)
         {
@@ -49,7 +49,7 @@ internal static class ClusterFailures
         })
         {
             ExpectedOutput = ["problem: es-a1, es-b1 stopped, and there is no master", "copies unknown"],
-            ForbiddenOutput = [Password],
+            ForbiddenOutput = [PasswordRefusedMessage],
         },
         new("red", "a slot is stopped, and an index has no replica", async lab =>
         {
@@ -73,7 +73,7 @@ internal static class ClusterFailures
             Runbook = "quorum-lost",
             OnRealNodes = true,
             ExpectedOutput = ["problem: the quorum is permanently lost", @"2 of 3 masters .*\(es-a1, es-b1\)"],
-            ForbiddenOutput = [Password, "master none +0 copies"],
+            ForbiddenOutput = [PasswordRefusedMessage, "master none +0 copies"],
             FinalChecks = lab => Task.Run(() => Require(
                 Directory.GetDirectories(lab.PathOf(".nuke/temp/local/local/volumes/es-c1")).Length > 0, "the surviving volume is gone")),
         },

@@ -49,7 +49,7 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     public string FirstCommand { get; init; } = "Status";
 
     /// <summary>Manual steps. Each step runs once, when the advice being followed contains its words.</summary>
-    public (string Words, Func<Lab, Task> Do)[] ManualSteps { get; init; } = [];
+    public (string AdvicePhrase, Func<Lab, Task> Run)[] ManualSteps { get; init; } = [];
 
     /// <summary>Phrases that mark advice which does not apply to this scenario. The operator skips lines that contain them.</summary>
     public string[] SkippedAdvice { get; init; } = [];

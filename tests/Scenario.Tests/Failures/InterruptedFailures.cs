@@ -110,9 +110,11 @@ internal static class InterruptedFailures
 
     private static async Task RequireGoodRevisionsAsync(Lab lab, string lastStep)
     {
-        var now = await RevisionsAsync(lab);
+        var currentRevisions = await RevisionsAsync(lab);
         GoodRevisions.TryGetValue(lab, out var goodRevisions);
-        Require(now == goodRevisions, $"after {lastStep} the slots run {now}, and the good revisions are {goodRevisions}");
+        Require(
+            currentRevisions == goodRevisions,
+            $"after {lastStep} the slots run {currentRevisions}, and the good revisions are {goodRevisions}");
     }
 
     /// <summary>Checks that exactly one rotation took place. A new cluster's users end in -a, and one rotation replaces them all.</summary>

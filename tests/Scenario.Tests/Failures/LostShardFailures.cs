@@ -199,7 +199,7 @@ internal static class LostShardFailures
     public static async Task<WatchedIndex> CreateAndSnapshotNotesAsync(Lab lab, string extraMappings = "")
     {
         var notes = new WatchedIndex(lab, Notes);
-        await notes.CreateAsync(Lab.Shards, extraJson: $$""","mappings":{ {{extraMappings}}{{VectorMapping}} }""");
+        await notes.CreateAsync(Lab.ShardCount, extraJson: $$""","mappings":{ {{extraMappings}}{{VectorMapping}} }""");
         await notes.WriteAsync(1, 30);
         await notes.RecordDocumentsAsync(AtSnapshot);
         await lab.MustAsync("Snapshot");

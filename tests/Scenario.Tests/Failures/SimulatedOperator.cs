@@ -14,7 +14,7 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
     private const int MaxAttempts = 3;
 
     private readonly List<string> _followedCommands = [];
-    private readonly List<(string Words, Func<Lab, Task> Do)> _manualSteps = [.. scenario.ManualSteps];
+    private readonly List<(string AdvicePhrase, Func<Lab, Task> Run)> _manualSteps = [.. scenario.ManualSteps];
 
     /// <summary>A line of advice at which the operator stops, because the work is already done when that line appears.</summary>
     public string? StopAtAdvice { get; init; }
@@ -37,10 +37,10 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
             if (advice.Line == StopAtAdvice) return _followedCommands;
             advice.ApplyEdits(lab);
             await PrintedEc2Call.ExecuteAsync(lab, advice.Line);
-            foreach (var step in _manualSteps.FindAll(step => advice.Line.Contains(step.Words, StringComparison.Ordinal)))
+            foreach (var step in _manualSteps.FindAll(step => advice.Line.Contains(step.AdvicePhrase, StringComparison.Ordinal)))
             {
                 _manualSteps.Remove(step);
-                await step.Do(lab);
+                await step.Run(lab);
             }
             foreach (var command in advice.Commands)
             {

@@ -8,7 +8,7 @@ namespace Quorum.Scenarios.Failures;
 internal static class SnapshotFailures
 {
     private const int SmallDocumentCount = 6;
-    private const string Alerts = ".internal.alerts-default", Events = "events";
+    private const string AlertsPrefix = ".internal.alerts-default", Events = "events";
 
     private const string OrdersSnapshotBody =
         """{"indices":"orders","include_global_state":false,"metadata":{"policy":"orders-hourly"}}""";
@@ -161,12 +161,12 @@ internal static class SnapshotFailures
     {
         const string hidden = """ "index.hidden":true """;
         const string alias = """{".alerts-default":{"is_write_index":true,"is_hidden":true}}""";
-        await CreateAsync(lab, $"{Alerts}-000001", """{".alerts-default":{"is_hidden":true}}""", hidden);
-        await CreateAsync(lab, $"{Alerts}-000002", alias, hidden);
+        await CreateAsync(lab, $"{AlertsPrefix}-000001", """{".alerts-default":{"is_hidden":true}}""", hidden);
+        await CreateAsync(lab, $"{AlertsPrefix}-000002", alias, hidden);
         await lab.MustAsync("Snapshot");
 
-        await lab.SendAsync("DELETE", $"/books,{Alerts}-000001,{Alerts}-000002");
-        await lab.SendAsync("PUT", $"/{Alerts}-000001", $$"""{"aliases":{{alias}},"settings":{ {{hidden}} } }""");
+        await lab.SendAsync("DELETE", $"/books,{AlertsPrefix}-000001,{AlertsPrefix}-000002");
+        await lab.SendAsync("PUT", $"/{AlertsPrefix}-000001", $$"""{"aliases":{{alias}},"settings":{ {{hidden}} } }""");
 
         var interrupted = await lab.RunAsync("RestoreData", interruptAt: "global-state: restored");
         Require(!interrupted.Succeeded, "the restore was not interrupted");

@@ -63,7 +63,7 @@ public sealed class AllGuardsTests
             LabRun? run = null;
             await runner.RunAsync(async () => run = await lab.RunAsync(command));
 
-            var isRefused = Regex.IsMatch(run!.Output, $"(?s)(failed|stopped before it changed the cluster): .*{guardCase.Reason}");
+            var isRefused = Regex.IsMatch(run!.Output, $"(?s)(failed|stopped before it changed the cluster): .*{guardCase.ReasonPattern}");
             Assert.True(isRefused && !run.Succeeded, lab.Transcript);
             Assert.DoesNotContain(runner.Writes, write => write.StopsANode);
         }

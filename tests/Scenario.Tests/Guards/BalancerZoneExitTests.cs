@@ -19,14 +19,14 @@ public sealed class BalancerZoneExitTests : GuardScenario
         var infra = Context.Settings.Infra with { LoadBalancer = true };
         var kept = infra.Kept with { FormerZone = new("d", HasNat: false) };
         var stage = new ProvisionStage(Lab.Clock) { Clients = () => StackClients.Of(Context.Aws) };
-        await stage.RunAsync(SettingsWith(infra with { KeptSlots = kept.ToText() }), Lab.Quiet, Lab.Cancellation);
+        await stage.RunAsync(SettingsWith(infra with { KeptSlots = kept.ToText() }), Lab.SilentProgress, Lab.Cancellation);
         using var stack = await OpenAsync();
         var balancer = stack.State.Graph.Named(BalancerGuard.Name)!;
         var previous = await PreviousSubnets.ReadAsync(stack, SettingsWith(infra), Lab.Cancellation);
         var balancerStep = new PlannedStep(balancer.Urn, balancer.Type, OperationType.Update);
         var otherStep = balancerStep with { Urn = "urn::other" };
 
-        await stage.RunAsync(SettingsWith(infra), Lab.Quiet, Lab.Cancellation);
+        await stage.RunAsync(SettingsWith(infra), Lab.SilentProgress, Lab.Cancellation);
 
         Assert.NotNull(stack.State.Graph.Named("private-d"));
         Assert.Null(AppliedGraph.Read(Context.Settings)!.Graph.Named("private-d"));
@@ -58,5 +58,5 @@ public sealed class BalancerZoneExitTests : GuardScenario
     private QuorumSettings SettingsWith(InfraConfig infra) => Context.Settings with { Infra = infra };
 
     private Task<ClusterStack> OpenAsync() => ClusterStack.OpenAsync(
-        new(Lab.Clock, null, () => StackClients.Of(Context.Aws)), Context.Settings, canWrite: false, Lab.Quiet, Lab.Cancellation);
+        new(Lab.Clock, null, () => StackClients.Of(Context.Aws)), Context.Settings, canWrite: false, Lab.SilentProgress, Lab.Cancellation);
 }

@@ -19,8 +19,8 @@ public sealed class CheckoutGuardTests : GuardScenario
 
         Assert.Null(DivergenceFrom(UnknownCommit, isMainWorkflow: true));
         Assert.NotNull(DivergenceFrom(UnknownCommit));
-        Assert.NotNull(DivergenceFrom(UnknownCommit with { EditedIn = "elsewhere" }, isMainWorkflow: true));
-        Assert.NotNull(DivergenceFrom(UnknownCommit with { Base = UnknownCommit.Id }, isMainWorkflow: true));
+        Assert.NotNull(DivergenceFrom(UnknownCommit with { EditedCheckoutId = "elsewhere" }, isMainWorkflow: true));
+        Assert.NotNull(DivergenceFrom(UnknownCommit with { MergeBase = UnknownCommit.Id }, isMainWorkflow: true));
         Assert.Null(new CheckoutReview(Context).DescribeMissing("absent"));
     }
 
@@ -68,7 +68,7 @@ public sealed class CheckoutGuardTests : GuardScenario
         Lab.Copy.Write(".git/shallow", $"{head}\n");
 
         Assert.True(DivergenceFrom(UnknownCommit)!.MayBeOlder);
-        Assert.False(DivergenceFrom(UnknownCommit with { Base = head })!.MayBeOlder);
+        Assert.False(DivergenceFrom(UnknownCommit with { MergeBase = head })!.MayBeOlder);
     }
 
     [Fact]
@@ -91,12 +91,12 @@ public sealed class CheckoutGuardTests : GuardScenario
     public void Master_IsTheMainBranchOnlyWithoutABranchNamedMain()
     {
         Lab.Commit("Begin");
-        Assert.False(SimulateJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
+        Assert.False(SimulateJob("GITHUB_REF", "refs/heads/master").IsJobOnMain);
 
         Lab.Git("branch", "--move", "master");
 
-        Assert.True(SimulateJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
-        Assert.False(SimulateJob("GITHUB_REF", "refs/heads/feature").IsCheckedOut);
+        Assert.True(SimulateJob("GITHUB_REF", "refs/heads/master").IsJobOnMain);
+        Assert.False(SimulateJob("GITHUB_REF", "refs/heads/feature").IsJobOnMain);
     }
 
     [Fact]
@@ -109,15 +109,15 @@ public sealed class CheckoutGuardTests : GuardScenario
 
         SetCommandLine("Deploy");
         Assert.NotNull(CommitComparison.WhyEdited(settings));
-        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings), differsFromCommit: true)!.EditedIn);
+        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings), differsFromCommit: true)!.EditedCheckoutId);
 
         SetCommandLine("Deploy --volume-size 200");
         Assert.Null(CommitComparison.WhyEdited(settings));
-        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings))!.EditedIn);
+        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings))!.EditedCheckoutId);
 
         var main = SimulateJob("GITHUB_REF", "refs/heads/main");
         Assert.Null(CommitComparison.WhyEdited(settings));
-        Assert.Null(DeployedCommit.Of(Lab.Root, main, differsFromCommit: true)!.EditedIn);
+        Assert.Null(DeployedCommit.Of(Lab.Root, main, differsFromCommit: true)!.EditedCheckoutId);
 
         SimulateJob("GITHUB_BASE_REF", "main");
         Assert.Null(CommitComparison.WhyEdited(settings));
@@ -127,7 +127,7 @@ public sealed class CheckoutGuardTests : GuardScenario
     public void Login_ThatAnotherBranchChanged_MayOnlyBeDisabledByABranchThatDeclaredIt()
     {
         Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]},"bob":{"read":["a"]}}""");
-        var divergence = DivergenceFrom(UnknownCommit with { Base = Lab.Commit("Begin") })!;
+        var divergence = DivergenceFrom(UnknownCommit with { MergeBase = Lab.Commit("Begin") })!;
         using var reader = new ForeignChangeReader(Context, new(new(), new()), isMainWorkflow: true, Advice.Deploy);
         List<Removal> removals = [new("disable") { ItemId = "user bob" }, new("disable") { ItemId = "user eve" }];
 
@@ -148,11 +148,12 @@ public sealed class CheckoutGuardTests : GuardScenario
         var earlier = Context.Settings.WithInfraOptions("logRetentionDays=7") with { VolumeSizeGiB = 50 };
         var manifest = new Configuration(earlier).Stack;
         var deployedStack = new Deployed { Stack = new(From: $"{UnknownCommit}") { Manifest = manifest.Id } };
-        var ofNodes = RecordOf(UnknownCommit, [(new(ItemKind.NodeSetting, "logRetentionDays"), "1"), (new(ItemKind.Shape, "any"), "1")]);
+        var nodesRecord = RecordOf(
+            UnknownCommit, [(new(ItemKind.NodeSetting, "logRetentionDays"), "1"), (new(ItemKind.Shape, "any"), "1")]);
 
         SetCommandLine("Deploy --volume-size 200 --infra-options logRetentionDays=30");
 
-        Assert.Equal(["logRetentionDays"], UndoneItems(ofNodes));
+        Assert.Equal(["logRetentionDays"], UndoneItems(nodesRecord));
         Assert.Equal(0, await CountRemovalsAsync(isMainWorkflow: false));
         Assert.Equal(2, await CountRemovalsAsync(isMainWorkflow: true));
 

@@ -71,7 +71,7 @@ public sealed class DataGuardTests : LabScenario
     [Fact]
     public async Task Move_AfterAnInterruptedRestore_DeletesOnlyItsOwnFailedCopyThatCannotHoldWrites()
     {
-        var request = new MoveRequest("backups/old/", ["*"], ["excepted"], null, null, IsLast: false);
+        var request = new MoveRequest("backups/old/", ["*"], ["excepted"], null, null, IsFinalRound: false);
         Directory.CreateDirectory(Path.Combine(Lab.Settings.LocalSnapshotFolder, request.From));
         var source = new RestoreSource(request.From, Lab.Settings);
         var mark = new MoveMark(source.Key, SnapshotStartMillis: 1, HasAliases: false);
@@ -84,7 +84,8 @@ public sealed class DataGuardTests : LabScenario
         await Lab.SendAsync("POST", "/arrived/_close");
         var client = await Lab.ClientAsync();
 
-        await new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation).FinishInterruptedAsync();
+        await new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.SilentProgress), Lab.Cancellation)
+            .FinishInterruptedAsync();
 
         var remainingIndices = (await client.NamesInUseAsync(Lab.Cancellation)).Where(RestoreSelection.IsUserData);
         Assert.Equal(["arrived", "excepted", "foreign", "started", "writable"], remainingIndices.Order());
@@ -105,7 +106,7 @@ public sealed class DataGuardTests : LabScenario
     public async Task NewVolume_Resumed_LeavesAVolumeThatTheSlotHasGotSince()
     {
         await Lab.StopAsync("es-a1");
-        await new Runner { DiesAfter = "TerminateInstances" }.RunAsync(() => Lab.RunAsync(NewVolumeCommand));
+        await new Runner { DiesAfterWrite = "TerminateInstances" }.RunAsync(() => Lab.RunAsync(NewVolumeCommand));
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
         var newer = new ManualVolumeChanges(Lab, "es-a1").Copy();
 

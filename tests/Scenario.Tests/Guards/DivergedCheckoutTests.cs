@@ -70,7 +70,7 @@ public sealed class DivergedCheckoutTests : GuardScenario
     public async Task StackRemoval_ThatTheMergeBaseHasToo_IsForeign_UnlikeOneMadeSince()
     {
         Lab.SetInfraOption("logRetentionDays", "7");
-        var deployed = UnknownCommit with { Base = Lab.Commit("Begin") };
+        var deployed = UnknownCommit with { MergeBase = Lab.Commit("Begin") };
         Lab.SetInfraOption("snapshotVersionDays", "14");
         using var reader = ReaderOf(new() { Stack = new(From: $"{deployed}") }, new());
 
@@ -86,10 +86,10 @@ public sealed class DivergedCheckoutTests : GuardScenario
         var older = Lab.Commit("Begin");
         Lab.ConfigureRecovery("70mb");
         var newer = Lab.Commit("Continue");
-        var branch = UnknownCommit with { Base = older };
+        var branch = UnknownCommit with { MergeBase = older };
 
         Assert.Contains("does not include the deployed commit", await NoticeAsync(branch));
-        Assert.Null(await NoticeAsync(branch with { Files = new Checkout(Lab.Root).FilesHashOf(newer) }));
+        Assert.Null(await NoticeAsync(branch with { FilesHash = new Checkout(Lab.Root).FilesHashOf(newer) }));
         Assert.Null(await NoticeAsync(branch, Context.Desired.Definitions.Id));
 
         Lab.SwitchTo(older);

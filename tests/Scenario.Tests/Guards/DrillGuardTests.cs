@@ -46,12 +46,12 @@ public sealed class DrillGuardTests : LabScenario
         Lab.OnClusterAsync(async cluster =>
         {
             var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, Lab.Cancellation);
-            await snapshots.TakeAsync("manual", null, Lab.Quiet, Lab.Cancellation);
+            await snapshots.TakeAsync("manual", null, Lab.SilentProgress, Lab.Cancellation);
             using var node = await Lab.HttpAsync();
             using var http = new HttpMessageInvoker(BeforeEachRead(node, ChangeAsync));
             var client = new ElasticsearchClient(http, [node.BaseAddress!], clock: Lab.Clock);
             var drill = new RestoreComparison(client, snapshots, snapshots.Goal, Lab.Clock);
-            return await drill.RunAsync(null, Lab.Quiet, Lab.Cancellation);
+            return await drill.RunAsync(null, Lab.SilentProgress, Lab.Cancellation);
 
             Task ChangeAsync(string index) =>
                 index.StartsWith(RestoreComparison.Prefix, StringComparison.Ordinal) ? changeRestored(index) : changeOriginal();

@@ -8,8 +8,8 @@ using Quorum.Scenarios.Histories;
 namespace Quorum.Scenarios.Guards;
 
 /// <summary>A situation that one row of <c>AllGuards</c> must refuse.</summary>
-/// <param name="Reason">A pattern that the refusal matches.</param>
-internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> SetUp)
+/// <param name="ReasonPattern">A pattern that the refusal matches.</param>
+internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, Task> SetUp)
 {
     private const string ParameterPath = $"/quorum/{Lab.ClusterName}";
     private const string Volumes = "es-a1-data+es-b1-data+es-c1-data";

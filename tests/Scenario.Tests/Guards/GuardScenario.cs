@@ -39,7 +39,7 @@ public abstract class GuardScenario : LabScenario, IAsyncLifetime
 
     internal sealed class NoOutput : IOutput, IDisplay
     {
-        public IAnsiConsole Screen => throw new NotSupportedException();
+        public IAnsiConsole Stdout => throw new NotSupportedException();
 
         public Command? LastCommand { get; private set; }
 

@@ -29,11 +29,15 @@ public sealed class IndexGuardTests : GuardScenario
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, Lab.Cancellation);
         var dayLaterClock = new StoppedClock((await snapshots.NewestHeadAsync(Lab.Cancellation))!.Ended!.Value.AddDays(1));
         using var late = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.4" }, dayLaterClock);
-        Assert.DoesNotContain("upgrade began", (await new UpgradeSnapshot(late, cluster).TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value);
+        Assert.DoesNotContain(
+            "upgrade began",
+            (await new UpgradeSnapshot(late, cluster).TakeAsync(Lab.SilentProgress, Lab.Cancellation))[0].Value);
 
         await BeginUpgradeAsync(cluster, "8.17.3");
         using var resumed = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.3" }, dayLaterClock);
-        Assert.Contains("upgrade began", (await new UpgradeSnapshot(resumed, cluster).TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value);
+        Assert.Contains(
+            "upgrade began",
+            (await new UpgradeSnapshot(resumed, cluster).TakeAsync(Lab.SilentProgress, Lab.Cancellation))[0].Value);
 
         await BeginUpgradeAsync(cluster, "8.17.5");
         Assert.False(await ReusesSnapshotAsync("8.17.5"));
@@ -42,7 +46,7 @@ public sealed class IndexGuardTests : GuardScenario
         {
             var context = ContextOf(Context.Settings with { ElasticsearchVersion = version });
             var snapshot = new UpgradeSnapshot(context, await context.ReadClusterAsync(Lab.Cancellation));
-            return (await snapshot.TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value.Contains("when this upgrade began");
+            return (await snapshot.TakeAsync(Lab.SilentProgress, Lab.Cancellation))[0].Value.Contains("when this upgrade began");
         }
     }
 
@@ -104,8 +108,8 @@ public sealed class IndexGuardTests : GuardScenario
             var request = new MoveRequest("old/", ["books"], [], null, null, isLast);
             var target = await RestoreSite.ReadAsync(client, Lab.Cancellation);
             var plan = new MovePlan(request, source.Key, new("saved", "SUCCESS", ["books"]), target, noShards) { OldCluster = old };
-            var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
-            Assert.Empty(await moved.RestoreAsync(plan, Lab.Quiet));
+            var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.SilentProgress), Lab.Cancellation);
+            Assert.Empty(await moved.RestoreAsync(plan, Lab.SilentProgress));
             return (await client.DefinitionOfAsync("books", Lab.Cancellation))[IlmSettings.PolicySetting] == "kept";
         }
     }
@@ -122,8 +126,8 @@ public sealed class IndexGuardTests : GuardScenario
             [MoveMark.BlockSetting] = "true"
         };
         await client.ChangeSettingsOfAsync(["books-copied", "films"], moveMarkSettings, Lab.Cancellation);
-        var request = MoveRequest.Read(null, "books-*", null, null, null, isLast: false, UnfinishedMove.Delete);
-        var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
+        var request = MoveRequest.Read(null, "books-*", null, null, null, isFinalRound: false, UnfinishedMove.Delete);
+        var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.SilentProgress), Lab.Cancellation);
         Assert.Equal(1, await moved.CountUnfinishedAsync());
 
         await new MoveAbandonment(NewRun(), client, request).RunAsync(Lab.ClusterName);

@@ -112,7 +112,7 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
 
         var clients = StackClients.Of(Context.Aws) with { Ec2 = ec2, CreateSignedClient = BalancerApi, CreateWriteClient = RecordAsync };
         var access = new StackAccess(Lab.Clock, null, () => clients);
-        return await ClusterStack.OpenAsync(access, Context.Settings, canWrite: true, Lab.Quiet, Lab.Cancellation);
+        return await ClusterStack.OpenAsync(access, Context.Settings, canWrite: true, Lab.SilentProgress, Lab.Cancellation);
 
         async Task<HttpClient> RecordAsync(string service)
         {

@@ -30,7 +30,7 @@ public sealed class ProvisionStageTests : GuardScenario
         var volume = volumes.Single(each => each.Tags.Value(TaggedInstances.SlotTag) == "es-a1");
         await new ReplacedVolumes(() => Context.Aws.Ec2, Context.Settings).MarkAsync(volume.VolumeId, "es-a1", Lab.Cancellation);
 
-        await RunUntilStoppedAsync(Context.CreateProvisionStage(keep: (_, _) => throw new OperationCanceledException()));
+        await RunUntilStoppedAsync(Context.CreateProvisionStage(adjustSettings: (_, _) => throw new OperationCanceledException()));
 
         Assert.Null(SavedGraph.Named("es-a1-data"));
         Assert.NotNull(SavedGraph.Named("es-b1-data"));

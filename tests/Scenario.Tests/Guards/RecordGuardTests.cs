@@ -55,10 +55,10 @@ public sealed class RecordGuardTests : GuardScenario
         var editedCommit = DeployedCommit.Of(Lab.Root, new("main", Lab.Root, _ => null), differsFromCommit: true)!;
 
         Assert.Equal(["user ada"], await ChangedUsersAsync(editedCommit));
-        Assert.Equal(["user ada", "user bob"], await ChangedUsersAsync(editedCommit with { EditedIn = "elsewhere" }));
+        Assert.Equal(["user ada", "user bob"], await ChangedUsersAsync(editedCommit with { EditedCheckoutId = "elsewhere" }));
 
         Task ApplyLoginsAsync() => Lab.OnClusterAsync((context, cluster) => new DeclarationsDeployer(context, context.Desired.Declared)
-            .ApplyLoginsAsync(cluster, _ => Task.CompletedTask, Lab.Quiet, Lab.Cancellation, _ => true));
+            .ApplyLoginsAsync(cluster, _ => Task.CompletedTask, Lab.SilentProgress, Lab.Cancellation, _ => true));
 
         async Task<IEnumerable<string>> ChangedUsersAsync(DeployedCommit deployed)
         {
@@ -107,11 +107,12 @@ public sealed class RecordGuardTests : GuardScenario
         Assert.True(await IsComparedAsync("GITHUB_BASE_REF", "main", isPreview: false));
         Assert.True(await IsComparedAsync("GITHUB_BASE_REF", "feature", isPreview: true));
         var guard = new RemovalGuard(Context, confirm: null);
-        Assert.Empty(await guard.ApplyIntendedLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
+        Assert.Empty(await guard.ApplyIntendedLoginsAsync(cluster, Lab.SilentProgress, Lab.Cancellation));
 
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
 
-        var refusal = await Assert.ThrowsAsync<StageException>(() => guard.ApplyIntendedLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
+        var refusal = await Assert.ThrowsAsync<StageException>(
+            () => guard.ApplyIntendedLoginsAsync(cluster, Lab.SilentProgress, Lab.Cancellation));
         Assert.StartsWith("No login was removed or added", refusal.Message);
         await Assert.ThrowsAsync<StageException>(() => guard.RequireForDefinitionsAsync(cluster, Lab.Cancellation));
 

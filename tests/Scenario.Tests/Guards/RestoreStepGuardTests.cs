@@ -174,7 +174,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
         await Secrets.WriteSecretAsync(passwordName, "an old password", overwrite: true, Lab.Cancellation);
         Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]}}""");
         await Lab.OnClusterAsync((context, cluster) => new DeclarationsDeployer(context, context.Desired.Declared)
-            .ApplyLoginsAsync(cluster, _ => Task.CompletedTask, Lab.Quiet, Lab.Cancellation, _ => true));
+            .ApplyLoginsAsync(cluster, _ => Task.CompletedTask, Lab.SilentProgress, Lab.Cancellation, _ => true));
         Lab.Copy.Write("cluster/users.json", "{}");
         var step = new DeploymentStep(StepKind.Definitions, StepState.Applied) { Part = new(From: new('a', 40)) };
         await Context.Deployed.RecordAsync(step, Lab.Cancellation);
@@ -206,7 +206,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
         var snapshot = new SnapshotContent("any", "SUCCESS", ["books"]) { EndTimeInMillis = long.MaxValue };
         var plan = new RestorePlan(RestoreRequest.Read(indices: "books"), snapshot, target, resumes: true);
 
-        await new IndexRestore(client, "quorum", new(client, Lab.Clock, Lab.Quiet), _ => { }).RunAsync(plan, Lab.Cancellation);
+        await new IndexRestore(client, "quorum", new(client, Lab.Clock, Lab.SilentProgress), _ => { }).RunAsync(plan, Lab.Cancellation);
 
         Assert.Equal(["films"], (await client.AliasesAsync(Lab.Cancellation))["shop"]);
     }

@@ -67,7 +67,7 @@ public sealed class StackGuardTests : GuardScenario
 
         await new SavedRefresh(stack, Lab.Cancellation).RefreshAllAsync();
 
-        Assert.Empty(stack.Log.Adopted);
+        Assert.Empty(stack.Log.AdoptedUrns);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class StackGuardTests : GuardScenario
         using var stack = await OpenAsync(Context.Settings with { Provision = new() { Refresh = false } });
         var before = stack.State;
 
-        await new Teardown(stack, [], Lab.Quiet).PrepareAsync(DestroyPlan.Of(before.Graph, ["gone"]), Lab.Cancellation);
+        await new Teardown(stack, [], Lab.SilentProgress).PrepareAsync(DestroyPlan.Of(before.Graph, ["gone"]), Lab.Cancellation);
 
         Assert.Same(before, stack.State);
     }
@@ -94,9 +94,9 @@ public sealed class StackGuardTests : GuardScenario
         var balancerProblem = Problem.Of(new BalancerReplacementException("replaced", "allow it"))!;
 
         Assert.Null(ChangeTo(Context.Settings).CheckPins());
-        Assert.True(IsOldPinProblem(before with { Tag = "other" }));
-        Assert.True(IsOldPinProblem(before with { Unpinned = "other" }));
-        Assert.False(IsOldPinProblem(before with { Tag = "other", Unpinned = "other" }));
+        Assert.True(IsPinProblemOnlyAWarning(before with { Tag = "other" }));
+        Assert.True(IsPinProblemOnlyAWarning(before with { Unpinned = "other" }));
+        Assert.False(IsPinProblemOnlyAWarning(before with { Tag = "other", Unpinned = "other" }));
         Assert.Null(ChangeTo(otherSlots).CheckRollIsPossible());
         Assert.Null(ChangeTo(Context.Settings with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
         Assert.NotNull(ChangeTo(otherSlots with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
@@ -106,7 +106,7 @@ public sealed class StackGuardTests : GuardScenario
         PlannedChange ChangeTo(QuorumSettings settings, StackPlan? plan = null) =>
             new(settings, new(settings, before), before, plan ?? NoChange, settings);
 
-        bool IsOldPinProblem(KeptPlan now)
+        bool IsPinProblemOnlyAWarning(KeptPlan now)
         {
             var settings = Context.Settings;
             var change =
@@ -216,7 +216,7 @@ public sealed class StackGuardTests : GuardScenario
     private Task<ClusterStack> OpenAsync(QuorumSettings settings, StackClients? clients = null)
     {
         var access = new StackAccess(Lab.Clock, null, () => clients ?? StackClients.Of(Context.Aws));
-        return ClusterStack.OpenAsync(access, settings, canWrite: true, Lab.Quiet, Lab.Cancellation);
+        return ClusterStack.OpenAsync(access, settings, canWrite: true, Lab.SilentProgress, Lab.Cancellation);
     }
 
     private sealed class KmsWithOneKey(KeyMetadata? key)

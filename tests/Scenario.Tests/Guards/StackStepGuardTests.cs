@@ -34,12 +34,12 @@ public sealed class StackStepGuardTests : GuardScenario
     {
         await EditStateAsync(graph => graph with { Resources = [.. graph.Resources.Select(MoveTheFirstVolume)] });
         var context = ContextOf(Context.Settings with { Origin = null, Provision = new() { Allow = ["es-a1-data"], Refresh = false } });
-        var update = new StackUpdate(context, Lab.Quiet) { IsPartOfDeployment = true };
+        var update = new StackUpdate(context, Lab.SilentProgress) { IsPartOfDeployment = true };
         var guard = new SlotGuard(context);
         var changes = new List<(Change, bool BypassesCache)>();
         Assert.True(await BypassesCacheAsync(context, () => update.PlanAsync(Lab.Cancellation)));
         context.Aws.Changes.Listener = async change => changes.Add((change, await BypassesCacheAsync(context, () => Task.CompletedTask)));
-        var runner = new Runner { DiesAfter = "es-a1-data" };
+        var runner = new Runner { DiesAfterWrite = "es-a1-data" };
 
         await runner.RunAsync(() => update.RunAsync(guard, (_, _) => Task.FromResult(context.Settings), Lab.Cancellation));
 
@@ -179,7 +179,7 @@ public sealed class StackStepGuardTests : GuardScenario
     public async Task Destroy_BeforeItDeletesAResource_HasRecordedItsIntent(string? data, string? goal)
     {
         var run = NewDestroyRun();
-        var runner = new Runner { DiesAfter = "delete a resource" };
+        var runner = new Runner { DiesAfterWrite = "delete a resource" };
 
         await runner.RunAsync(() => new DestroyCommand(data, Lab.ClusterName).RunAsync(run));
 

@@ -45,7 +45,7 @@ public sealed class StackUpdateEffectTests : GuardScenario
     private async Task<StageOutcome> UpdateAsync(bool hasKibana)
     {
         var context = ContextOf(Context.Settings with { Kibana = hasKibana, Provision = new() { Refresh = false } });
-        var update = new StackUpdate(context, Lab.Quiet);
+        var update = new StackUpdate(context, Lab.SilentProgress);
 
         var result = await update.RunAsync(new SlotGuard(context), (_, _) => Task.FromResult(context.Settings), Lab.Cancellation);
 

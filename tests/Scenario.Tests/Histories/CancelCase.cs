@@ -52,7 +52,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedS
         await runner.RunAsync(() => lab.MustAsync(situation.Command));
         writeTimes.Add(lab.Clock.Now);
 
-        var points = InterruptionPoint.AllOf(runner.Writes, situation.OtherCommands).Where(point => !point.IsWritten);
+        var points = InterruptionPoint.AllOf(runner.Writes, situation.OtherCommands).Where(point => !point.DiesAfterWrite);
         return new(lab, situation, savedState, initialState)
         {
             _uninterruptedState = await Facts.ReadAsync(lab, initialState),

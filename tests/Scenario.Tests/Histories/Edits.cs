@@ -15,9 +15,9 @@ namespace Quorum.Scenarios.Histories;
 internal sealed record Edit(string Name, Action<Lab> Apply)
 {
     /// <summary>Another edit that this edit needs in order to take effect. <see cref="Apply"/> applies both.</summary>
-    public Edit? Needs { get; private init; }
+    public Edit? Prerequisite { get; private init; }
 
-    public Edit WithPrerequisite(Edit prerequisite) => new(Name, prerequisite.Apply + Apply) { Needs = prerequisite };
+    public Edit WithPrerequisite(Edit prerequisite) => new(Name, prerequisite.Apply + Apply) { Prerequisite = prerequisite };
 
     public override string ToString() => Name;
 }
@@ -28,7 +28,7 @@ internal sealed record Edit(string Name, Action<Lab> Apply)
 /// </summary>
 internal static class Edits
 {
-    private const string Group = "NodeGroups.", Account = "000000000000", Subnet = "subnet-0123456789abcde";
+    private const string GroupKeyPrefix = "NodeGroups.", Account = "000000000000", SubnetPrefix = "subnet-0123456789abcde";
 
     /// <summary>The cluster to which the edits apply. It has a deploy role.</summary>
     public static readonly Shape StartShape = Shape.Empty
@@ -66,21 +66,21 @@ internal static class Edits
         ["SkipRules"] = ["bastion"],
         ["AllowVersions"] = ["released-earlier"],
         ["dedicatedMasters"] = ["true"],
-        ["vpcId"] = [$"vpc-0123456789abcdef0;subnetIds={Subnet}f0,{Subnet}f1,{Subnet}f2"],
-        ["subnetIds"] = [$"{Subnet}f3,{Subnet}f4,{Subnet}f5"],
+        ["vpcId"] = [$"vpc-0123456789abcdef0;subnetIds={SubnetPrefix}f0,{SubnetPrefix}f1,{SubnetPrefix}f2"],
+        ["subnetIds"] = [$"{SubnetPrefix}f3,{SubnetPrefix}f4,{SubnetPrefix}f5"],
         ["loadBalancer"] = ["true"],
         ["kmsKey"] = ["own", $"arn:aws:kms:eu-central-1:{Account}:key/company"],
         ["httpsCertificate"] = [$"/quorum/{Lab.ClusterName}/https"],
         ["permissionsBoundary"] = ["off", $"arn:aws:iam::{Account}:policy/company"],
         ["allow"] = ["es-z9-data"],
         ["refresh"] = ["false"],
-        [$"{Group}Roles"] = ["\"master data ingest\""],
-        [$"{Group}PerZone"] = ["2"],
-        [$"{Group}Count"] = ["4"],
-        [$"{Group}InstanceType"] = ["\"m6i.xlarge\""],
-        [$"{Group}Heap"] = ["\"2g\""],
-        [$"{Group}Attributes"] = ["""{"storage":"fast"}"""],
-        [$"{Group}LoadBalancer"] = ["false"],
+        [$"{GroupKeyPrefix}Roles"] = ["\"master data ingest\""],
+        [$"{GroupKeyPrefix}PerZone"] = ["2"],
+        [$"{GroupKeyPrefix}Count"] = ["4"],
+        [$"{GroupKeyPrefix}InstanceType"] = ["\"m6i.xlarge\""],
+        [$"{GroupKeyPrefix}Heap"] = ["\"2g\""],
+        [$"{GroupKeyPrefix}Attributes"] = ["""{"storage":"fast"}"""],
+        [$"{GroupKeyPrefix}LoadBalancer"] = ["false"],
     };
 
     /// <summary>The files that a setting's sample value refers to.</summary>
@@ -125,7 +125,7 @@ internal static class Edits
             settings => InfraConfigKeys.Find(key)?.Get(settings.Infra),
             (lab, value) => SetOption(lab, key, value))),
         .. NodeGroup.Keys.Select(key => new Key(
-            Group + key.Name,
+            GroupKeyPrefix + key.Name,
             ValueForm.Of(key),
             settings => typeof(SlotSpec).GetProperty(key.Name)?.GetValue(settings.Infra.Slots[0]),
             (lab, value) => SetInGroup(lab, key.Name, value))),

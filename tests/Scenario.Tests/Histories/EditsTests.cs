@@ -19,7 +19,7 @@ public sealed class EditsTests
         Assert.All(Edits.All, edit =>
         {
             start.WriteTo(lab.Root);
-            edit.Needs?.Apply(lab);
+            edit.Prerequisite?.Apply(lab);
             var before = lab.Copy.Fingerprint();
 
             edit.Apply(lab);

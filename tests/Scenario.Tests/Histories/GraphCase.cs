@@ -106,7 +106,9 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         lab.Copy.Write("shop/notes.md", "Another team's edit.");
 
         // Use the other workstation, because a workstation is allowed to revert its own uncommitted edits.
-        var workstation = _hotfix is { IsCommitted: false } ? Other(_hotfix.Workstation) : Pick([Workstation.Ann, Workstation.Ben]);
+        var workstation = _hotfix is { IsCommitted: false }
+            ? OtherWorkstation(_hotfix.Workstation)
+            : Pick([Workstation.Ann, Workstation.Ben]);
         var run = await RunCheckedAsync(() => _team.RunOnAsync(workstation, "Deploy"), isNewest: true);
         Require(run.Succeeded || _hotfix is not null, $"a desk with the newest commit was stopped: {run.Output}");
     }
@@ -212,7 +214,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
         var advice = PrintedAdvice.First(smoke.Output)!;
         advice.ApplyEdits(lab);
         foreach (var command in advice.Commands)
-            await _team.RunOnAsync(_hotfix is null ? Workstation.Ann : Other(_hotfix.Workstation), command);
+            await _team.RunOnAsync(_hotfix is null ? Workstation.Ann : OtherWorkstation(_hotfix.Workstation), command);
 
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":null}}""");
         Require(digests.SequenceEqual(await DigestsAsync()), "the advice has changed the nodes");
@@ -287,7 +289,8 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
 
     private T Pick<T>(IReadOnlyList<T> choices) => choices[(int)(random.NextUInt64() % (ulong)choices.Count)];
 
-    private static Workstation Other(Workstation workstation) => workstation == Workstation.Ann ? Workstation.Ben : Workstation.Ann;
+    private static Workstation OtherWorkstation(Workstation workstation) =>
+        workstation == Workstation.Ann ? Workstation.Ben : Workstation.Ann;
 
     [GeneratedRegex(@"git switch --detach (\w+)")]
     private static partial Regex GitSwitchPattern { get; }

@@ -8,8 +8,8 @@ internal sealed record History(string Name, Edit? First, Edit? Second)
     /// <summary>Each edit is both applied and reverted. The reverts cover downgrades, smaller volumes and removals.</summary>
     public static IReadOnlyList<History> All { get; } =
     [
-        .. Edits.All.Select(edit => new History($"{edit}", edit.Needs, edit)),
-        .. Edits.All.Select(edit => new History($"revert {edit}", edit, edit.Needs)),
+        .. Edits.All.Select(edit => new History($"{edit}", edit.Prerequisite, edit)),
+        .. Edits.All.Select(edit => new History($"revert {edit}", edit, edit.Prerequisite)),
         Swap("SlotsPerZone", "ElasticsearchVersion"),
         Swap("SlotsPerZone", "elasticsearch.yml"),
         Swap("dedicatedMasters", "NodeGroups.Heap"),

@@ -48,7 +48,7 @@ public sealed class HistoryTests : LabScenario
 
         await runner.RunAsync(() => Lab.MustAsync("Deploy"));
 
-        Assert.Single(calls, call => call.ReadContent?.Contains(RecordName.History) == true);
+        Assert.Single(calls, call => call.ReadRequestText?.Contains(RecordName.History) == true);
         Assert.NotEmpty(runner.Writes);
         Assert.DoesNotContain(runner.Writes, write => write.Name.Contains(RecordName.History) || write.Name.Contains(RecordName.Deployed));
     }
@@ -115,8 +115,9 @@ public sealed class HistoryTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var (infra, nodes) = (context.Settings.Infra, context.Desired.Nodes);
         var revisions = infra.Slots.ToDictionary(slot => slot.Name, slot => infra.Arn("ecs", $"task-definition/{slot.Name}:{number}"));
-        var now = await context.Deployed.ReadRecordAsync(Lab.Cancellation);
-        var step = PartJournal.CreateStep(now, StepKind.Nodes, new($"{number}") { Manifest = context.Deployed.AddManifest(nodes) }, nodes);
+        var currentRecord = await context.Deployed.ReadRecordAsync(Lab.Cancellation);
+        var step = PartJournal.CreateStep(
+            currentRecord, StepKind.Nodes, new($"{number}") { Manifest = context.Deployed.AddManifest(nodes) }, nodes);
         await context.Deployed.RecordAsync(step with { State = StepState.Applied, Point = new($"{number}", revisions) }, Lab.Cancellation);
     }
 }

@@ -3,7 +3,7 @@ namespace Quorum.Scenarios.Histories;
 /// <summary>A push does not revert a deployed setting or file that its git history never contained.</summary>
 public sealed class HotfixTests : LabScenario
 {
-    private const string QueueSetting = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
+    private const string QueueSetting = "thread_pool.write.queue_size", TypeChangeText = "SlotInstanceType r6i.xlarge → m6i.large";
 
     internal override Shape Shape => SimulatedTeam.StartShape;
 
@@ -30,7 +30,9 @@ public sealed class HotfixTests : LabScenario
 
             Assert.False(refused.Succeeded, refused.Output);
             var listed = refused.Output.Split("A deployment from this checkout would:")[^1];
-            Assert.All([Type, QueueSetting, "config/words.txt", "pipeline tidy", "infra/Queue.cs"], name => Assert.Contains(name, listed));
+            Assert.All(
+                [TypeChangeText, QueueSetting, "config/words.txt", "pipeline tidy", "infra/Queue.cs"],
+                name => Assert.Contains(name, listed));
             Assert.DoesNotContain("indices.recovery", listed);
         }
 

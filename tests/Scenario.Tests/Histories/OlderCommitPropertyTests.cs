@@ -78,13 +78,14 @@ public sealed class OlderCommitPropertyTests
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
         var oldest = CheckoutProperties.Commit(lab, null);
-        var without = await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.PathOf("cluster/ingest/tidy.json"))));
+        var commitWithoutPipeline = await CommitLaterAsync(
+            lab, new("without the pipeline", _ => File.Delete(lab.PathOf("cluster/ingest/tidy.json"))));
         await CommitLaterAsync(lab, null);
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
 
         lab.SwitchTo(oldest);
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
-        lab.SwitchTo(without);
+        lab.SwitchTo(commitWithoutPipeline);
         var refused = await lab.RunInJobAsync("Deploy");
 
         Assert.False(refused.Succeeded);

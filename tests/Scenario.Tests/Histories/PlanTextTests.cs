@@ -12,7 +12,7 @@ namespace Quorum.Scenarios.Histories;
 /// <summary>Tests the text that a reviewer sees in a plan, and plans for changes that the embedded AWS cannot deploy.</summary>
 public sealed class PlanTextTests
 {
-    private const string Earlier = "artifacts/earlier.json", PlanSince = $"Plan --since {Earlier}";
+    private const string EarlierPlanFile = "artifacts/earlier.json", PlanSince = $"Plan --since {EarlierPlanFile}";
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -103,7 +103,7 @@ public sealed class PlanTextTests
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(
             ("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"), ("SlotsPerZone", "2")));
         var plan = new JsonObject { ["Tag"] = "quorum-0", ["Graph"] = ReleasedGraph("4be3468") };
-        lab.Copy.Write(Earlier, plan.ToJsonString());
+        lab.Copy.Write(EarlierPlanFile, plan.ToJsonString());
 
         var compared = await lab.MustAsync(PlanSince);
         var smaller = await lab.RunAsync($"{PlanSince} --volume-size 50");
@@ -124,7 +124,7 @@ public sealed class PlanTextTests
         var checkout = new PlannedCheckout(context);
         var infra = await InfraPlan.MakeAsync(lab.Settings, lab.Cancellation);
         var savedPlan = await checkout.ToSavedPlanAsync(await checkout.Image.TagAsync(lab.Cancellation), infra, lab.Cancellation);
-        lab.Copy.Write(Earlier, JsonSerializer.Serialize(savedPlan, PlanJson.Default.KeptPlan));
+        lab.Copy.Write(EarlierPlanFile, JsonSerializer.Serialize(savedPlan, PlanJson.Default.KeptPlan));
     }
 
     private static JsonNode? ReleasedGraph(string release)

@@ -152,7 +152,7 @@ public sealed class RemovalGuardTests : LabScenario
 
     private Task GuardTheStackAsync(StageContext context, string? confirm) =>
         AllGuards.RequireAsync(
-            new(context, new(), Lab.Quiet, Lab.Cancellation) { RemovalGuard = new(context, confirm) },
+            new(context, new(), Lab.SilentProgress, Lab.Cancellation) { RemovalGuard = new(context, confirm) },
             GuardPoint.Provision);
 
     private Task<string[]> DefinitionsLostAsync() => RefusedRemovalsAsync(async context =>

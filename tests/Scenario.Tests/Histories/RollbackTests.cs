@@ -166,16 +166,16 @@ public sealed class RollbackTests : LabScenario
         var rollback = await Lab.MustAsync("Rollback");
 
         Assert.Equal(tasks, await Lab.TasksAsync());
-        Assert.Equal("the-wrong-value", Value());
+        Assert.Equal("the-wrong-value", StoredSecret());
         foreach (var command in PrintedAdvice.First(rollback.Output)!.Commands) await Lab.MustAsync(command);
-        Assert.Equal("the-right-value", Value());
+        Assert.Equal("the-right-value", StoredSecret());
         Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
         Assert.Contains(
             "has no version 9", (await Lab.RunAsync($"Keystore --keystore-setting {SecretSetting} --keystore-version 9")).Output);
         Assert.Contains($"{SecretSetting} version 1 → 2", (await Lab.MustAsync("History")).Output);
         Assert.DoesNotMatch("the-(right|wrong)-value", Lab.Transcript);
 
-        string? Value() => Lab.World.Get<ParameterStore>().Value($"{Lab.Settings.ParameterPath}/keystore/{SecretSetting}");
+        string? StoredSecret() => Lab.World.Get<ParameterStore>().Value($"{Lab.Settings.ParameterPath}/keystore/{SecretSetting}");
     }
 
     [Fact]

@@ -70,17 +70,21 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
 
     private async Task RunAsync(InterruptionPoint point, PlantedBug? bug)
     {
-        var interruptedState = _statesBeforeWrites[point.WriteIndex] with { Writes = point.ArrivedWrites, Other = point.OtherCommand };
+        var interruptedState = _statesBeforeWrites[point.WriteIndex] with
+        {
+            Writes = point.AppliedWriteCount,
+            OtherCommand = point.OtherCommand
+        };
         if (_recoveredStates.Contains(interruptedState)) return;
 
         await lab.RestoreAsync(start);
-        var runner = new Runner(point.WriteIndex, point.IsWritten);
+        var runner = new Runner(point.WriteIndex, point.DiesAfterWrite);
         await runner.RunAsync(() => lab.RunAsync(Command));
         Require(runner.IsDead && runner.Writes[^1] == point.Write, "the command wrote in another order than before");
 
         if (TimeUntilLockExpires() is { } remainingTime) await lab.Clock.Delay(remainingTime, lab.Cancellation);
 
-        var hasMadeChanges = runner.Writes.Take(point.ArrivedWrites).Any(write => write.IsAChange);
+        var hasMadeChanges = runner.Writes.Take(point.AppliedWriteCount).Any(write => write.IsAChange);
         var otherCommandFailed = false;
         await WithTimeLimitAsync(() => bug is null ? Recover() : bug.WrapRecovery(lab, Recover));
         await RequireValidFinalStateAsync(point.OtherCommand, otherCommandFailed, hasMadeChanges);
@@ -120,11 +124,11 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         }
 
         // A Destroy that is abandoned halfway has terminated some instances and left the others untouched.
-        var notStarted = other is not null && other == situation.AbandonedBy ? await FinalStateOfAsync([other], other) : null;
+        var neverStartedState = other is not null && other == situation.AbandonedBy ? await FinalStateOfAsync([other], other) : null;
         List<string>? differences = null;
         foreach (var commands in ValidSequences(other, hasMadeChanges))
         {
-            var found = finalState.DifferencesFrom(await FinalStateOfAsync(commands, other), notStarted);
+            var found = finalState.DifferencesFrom(await FinalStateOfAsync(commands, other), neverStartedState);
             if (found.Count == 0) return;
 
             differences ??= found;
@@ -213,6 +217,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     /// <summary>
     /// The state from which a recovery starts. A kill before a write usually leaves the same state as a kill after the previous write.
     /// </summary>
-    /// <param name="Time">Null if the lock is held, because the recovery then starts when the lock expires.</param>
-    private sealed record InterruptedState(DateTimeOffset? Time, string FileNames, int Writes = 0, string? Other = null);
+    /// <param name="RecoveryStartTime">Null if the lock is held, because the recovery then starts when the lock expires.</param>
+    private sealed record InterruptedState(
+        DateTimeOffset? RecoveryStartTime, string FileNamesHash, int Writes = 0, string? OtherCommand = null);
 }

@@ -14,7 +14,7 @@ public sealed partial class LostWriteResponseTests
     private readonly HashSet<string> _kindsWithLostResponse = [];
 
     /// <summary><c>Curl</c> sends a person's own request, and never repeats it.</summary>
-    public static TheoryData<string> Names => [.. Situations.All.Select(situation => situation.Name).Except(["curl"])];
+    public static TheoryData<string> SituationNames => [.. Situations.All.Select(situation => situation.Name).Except(["curl"])];
 
     /// <summary>
     /// Matches writes that are not retried under the same name. Only the first write of each such kind loses its response.
@@ -30,7 +30,7 @@ public sealed partial class LostWriteResponseTests
     private static partial Regex NonRetryableFailure { get; }
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(SituationNames))]
     public async Task Command_WhoseWritesLoseTheirResponses_EndsAsWithThem(string name)
     {
         var situation = Situations.FindByName(name);

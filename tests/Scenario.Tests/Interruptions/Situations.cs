@@ -10,7 +10,7 @@ namespace Quorum.Scenarios.Interruptions;
 internal static class Situations
 {
     private const string ConfirmOption = $"--confirm {Lab.ClusterName}";
-    private const string Shop = "Application --application-name shop";
+    private const string ShopCommand = "Application --application-name shop";
     private const string Notes = "notes";
     private const string MoveCommand = $"MoveIn --move-from backups/{Notes}/ --move-snapshot move-2";
 
@@ -21,7 +21,7 @@ internal static class Situations
         new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "8.17.3")) },
         new("reshape", "Deploy") { SetUp = PrepareSlotReplacementAsync },
         new("cluster-folder", "Deploy") { SetUp = ChangeDeclarationsAsync },
-        new("typed-option", "Deploy --kibana true") { OtherCommands = ["Snapshot", Shop] },
+        new("typed-option", "Deploy --kibana true") { OtherCommands = ["Snapshot", ShopCommand] },
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
         new("rotate-secrets", "RotateSecrets"),
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
@@ -42,20 +42,20 @@ internal static class Situations
         new("restore-deleted", "RestoreData --restore-indices books")
         {
             SetUp = lab => lab.SendAsync("DELETE", "/books"),
-            OtherCommands = ["Deploy", Shop],
+            OtherCommands = ["Deploy", ShopCommand],
         },
         new("restore-shard", $"RestoreData --restore-indices {Notes} {ConfirmOption}")
         {
             // Use RollService instead of Deploy, whose smoke test fails on an index without a replica.
             SetUp = LoseAShardAsync,
-            OtherCommands = ["RollService", "Snapshot", Shop],
+            OtherCommands = ["RollService", "Snapshot", ShopCommand],
         },
         new("restore-stream", $"RestoreData --restore-indices events {ConfirmOption}")
         {
             SetUp = LoseAWriteIndexAsync,
-            OtherCommands = [Shop],
+            OtherCommands = [ShopCommand],
         },
-        new("restore-all", $"RestoreData {ConfirmOption}") { SetUp = LoseEverythingAsync, OtherCommands = ["Deploy", Shop] },
+        new("restore-all", $"RestoreData {ConfirmOption}") { SetUp = LoseEverythingAsync, OtherCommands = ["Deploy", ShopCommand] },
         new("restore-replace", $"RestoreData --restore-from prod/ --restore-replace true {ConfirmOption}")
         {
             SetUp = CopyAnotherClusterAsync,
@@ -64,9 +64,9 @@ internal static class Situations
         new("move-round", MoveCommand) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-last", $"{MoveCommand} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-give-up", $"MoveIn --move-give-up delete {ConfirmOption}") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
-        new("application", $"{Shop} --login-key true"),
-        new("application-rotate", $"{Shop} --login-action rotate") { SetUp = lab => lab.MustAsync(Shop) },
-        new("application-remove", $"{Shop} --login-action remove") { SetUp = lab => lab.MustAsync(Shop) },
+        new("application", $"{ShopCommand} --login-key true"),
+        new("application-rotate", $"{ShopCommand} --login-action rotate") { SetUp = lab => lab.MustAsync(ShopCommand) },
+        new("application-remove", $"{ShopCommand} --login-action remove") { SetUp = lab => lab.MustAsync(ShopCommand) },
         new("reader", "Reader --reader-name ann --reader-indices books"),
         new("shipper", "Shipper --shipper-name filebeat --shipper-indices logs-shop"),
         new("monitoring", "Monitoring --monitoring-name prometheus"),

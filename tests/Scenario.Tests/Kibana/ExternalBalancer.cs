@@ -14,12 +14,12 @@ internal sealed class ExternalBalancer(Lab lab)
     {
         var healthCheck = new { path = "/api/status" };
         var defaultActions = new[] { new { type = "forward", targetGroupArn = GroupArn } };
-        Put(ResourceTypes.Targets, new { name = Name, targetType = "ip", protocol = "HTTP", vpcId = "vpc-id", healthCheck });
+        Put(ResourceTypes.TargetGroup, new { name = Name, targetType = "ip", protocol = "HTTP", vpcId = "vpc-id", healthCheck });
         Put(ResourceTypes.Balancer, new { name = Name, loadBalancerType = "application", securityGroups = new[] { securityGroup } });
         Put(ResourceTypes.Listener, new { loadBalancerArn = $"{ArnPrefix}loadbalancer/app/{Name}/1", protocol = "HTTPS", defaultActions });
     }
 
-    public void CreateIncompatibleGroup() => Put(ResourceTypes.Targets, new { name = Name, protocol = "HTTPS", vpcId = "vpc-other" });
+    public void CreateIncompatibleGroup() => Put(ResourceTypes.TargetGroup, new { name = Name, protocol = "HTTPS", vpcId = "vpc-other" });
 
     private void Put(string type, object inputs)
     {

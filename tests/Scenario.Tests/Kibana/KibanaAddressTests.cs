@@ -26,7 +26,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
 
     /// <summary>CI runs two of the twelve address changes for each commit.</summary>
     public static IEnumerable<TheoryDataRow<string, string, bool>> AddressChanges =>
-        AllAddressChanges.Select((change, row) => change.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, row, rows: 6)));
+        AllAddressChanges.Select((change, row) => change.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, row, period: 6)));
 
     private static IEnumerable<TheoryDataRow<string, string, bool>> AllAddressChanges =>
         from upgrades in (bool[])[false, true]

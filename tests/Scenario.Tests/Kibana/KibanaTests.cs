@@ -61,7 +61,7 @@ public sealed class KibanaTests : LabScenario
         await Lab.OnClusterAsync(async (_, cluster) =>
         {
             await cluster.Kibana!.AddTokenAsync(default);
-            await cluster.Kibana!.RedeployAsync(Lab.Quiet, default);
+            await cluster.Kibana!.RedeployAsync(Lab.SilentProgress, default);
             await cluster.Kibana!.Service.StopAsync(default);
             return true;
         });
@@ -90,12 +90,14 @@ public sealed class KibanaTests : LabScenario
         await UpgradeAsync();
         await RotateWhilePollingAsync();
 
-        var now = await SecretsAsync();
-        Assert.Equal(4, now.Count);
-        Assert.Equal(3, now.Intersect(initialSecrets).Count());
-        Assert.All(now.Except(initialSecrets), secret => Assert.StartsWith($"{SsmPath}/tokens/", secret.Key));
-        Assert.Equal([now.Except(initialSecrets).Single().Key.Split('/')[^1]], await (await Lab.ClientAsync()).KibanaTokensAsync(default));
-        string[] values = [.. initialSecrets.Values, .. now.Values];
+        var currentSecrets = await SecretsAsync();
+        Assert.Equal(4, currentSecrets.Count);
+        Assert.Equal(3, currentSecrets.Intersect(initialSecrets).Count());
+        Assert.All(currentSecrets.Except(initialSecrets), secret => Assert.StartsWith($"{SsmPath}/tokens/", secret.Key));
+        Assert.Equal(
+            [currentSecrets.Except(initialSecrets).Single().Key.Split('/')[^1]],
+            await (await Lab.ClientAsync()).KibanaTokensAsync(default));
+        string[] values = [.. initialSecrets.Values, .. currentSecrets.Values];
         Assert.Empty(Lab.FilesWith(values));
         Assert.DoesNotContain(requests.All, sent => sent.Service == "ecs" && values.Any(sent.Request.ToJsonString().Contains));
         await RequireDeployRoleAllowsCallsAsync();
@@ -104,7 +106,7 @@ public sealed class KibanaTests : LabScenario
         await Lab.OnClusterAsync(
             (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
         Assert.IsType<Amazon.ECS.Model.ClusterNotFoundException>((await Assert.ThrowsAnyAsync<Exception>(TasksAsync)).InnerException);
-        Assert.Equal(now.Keys, (await SecretsAsync()).Keys);
+        Assert.Equal(currentSecrets.Keys, (await SecretsAsync()).Keys);
         Assert.Empty(requests.All.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
     }
 

@@ -64,7 +64,7 @@ public sealed class ApiKeyTests : LabScenario
         var key = await loginsBefore.KeyAsync("filebeat");
 
         await Lab.OnClusterAsync(
-            (context, found) => new RotateSecretsCommand().RollOnAsync(context, found),
+            (context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster),
             Lab.Settings with { ClientsRestarted = true });
 
         using var loginsAfter = await LabLogins.CreateAsync(Lab);
@@ -96,7 +96,8 @@ public sealed class ApiKeyTests : LabScenario
 
         var byHand = new CurlRequest(HttpMethod.Post, "/_security/api_key", """{"name":"by-hand"}"""u8.ToArray());
         await ExpectRefusalAsync(Lab.OnClusterAsync(
-            async (_, found) => await new CurlClient(found).ReadAsync(byHand, await found.LoginAsync(ClusterUse.Admin, default), default),
+            async (_, cluster) =>
+                await new CurlClient(cluster).ReadAsync(byHand, await cluster.LoginAsync(ClusterUse.Admin, default), default),
             Lab.SettingsFor(SsmAccessOptions)));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "second", .. SsmAccessOptions]);
@@ -139,8 +140,8 @@ public sealed class ApiKeyTests : LabScenario
         Assert.DoesNotContain("news", LabLogins.Warnings((await Lab.SmokeAsync()).Outcome));
 
         var later = Lab.Clock.Now.AddDays(70);
-        var expiries = await Lab.OnClusterAsync(async (_, found) =>
-            await KeyExpiries.ReadAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
+        var expiries = await Lab.OnClusterAsync(async (_, cluster) =>
+            await KeyExpiries.ReadAsync(await cluster.ClientAsync(ClusterUse.Smoke, default), later, default));
         var list = new ExpiryList(later, expiries, ReadErrors: []);
         Assert.Matches("^the API key of news expires on .*Application --application-name news --login-action rotate", list.IssueText);
 

@@ -16,7 +16,7 @@ namespace Quorum.Scenarios.Logins;
 /// </summary>
 public sealed class ApplicationPermissionsTests : LabScenario
 {
-    private const string Shop = "./build.sh Application --application-name shop", RolloverPrivilege = "indices:admin/rollover";
+    private const string ShopCommand = "./build.sh Application --application-name shop", RolloverPrivilege = "indices:admin/rollover";
 
     private readonly Page _page = new("docs/guides/access.md");
 
@@ -24,15 +24,15 @@ public sealed class ApplicationPermissionsTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Application_New_HasRolloverOnlyOnRequest()
     {
-        await RunAsync(_page.Take(Shop));
+        await RunAsync(_page.Take(ShopCommand));
         var narrowPrivileges = await PrivilegesAsync("shop");
         Assert.Empty(narrowPrivileges.Intersect(["manage", RolloverPrivilege]));
 
-        await RunAsync(_page.Take($"{Shop} --application-rights rollover"));
+        await RunAsync(_page.Take($"{ShopCommand} --application-rights rollover"));
         Assert.Equal([RolloverPrivilege], (await PrivilegesAsync("shop")).Except(narrowPrivileges));
-        Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(Shop))).Result);
+        Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(ShopCommand))).Result);
 
-        await RunAsync(_page.Take($"{Shop} --application-rights narrow"));
+        await RunAsync(_page.Take($"{ShopCommand} --application-rights narrow"));
         Assert.Equal(narrowPrivileges, await PrivilegesAsync("shop"));
     }
 
@@ -108,7 +108,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
         Lab.Copy.Write("cluster/users.yml", users);
         var rolled = StageOutcome.Unchanged("RollService", "rolled");
         return Lab.OnClusterAsync(
-            (context, cluster) => new ClusterDeclarations(context).ApplyAsync(cluster, rolled, Lab.Quiet, default));
+            (context, cluster) => new ClusterDeclarations(context).ApplyAsync(cluster, rolled, Lab.SilentProgress, default));
     }
 
     private async Task<StageOutcome> VerifyAsync()

@@ -15,7 +15,7 @@ namespace Quorum.Scenarios.Logins;
 /// <summary>Tests the documented commands that give applications and people access to a cluster.</summary>
 public sealed class ApplicationTests : LabScenario
 {
-    private const string Shop = "./build.sh Application --application-name shop";
+    private const string ShopCommand = "./build.sh Application --application-name shop";
 
     internal static readonly EndToEndTest Samples = EndToEndTest.Of<ApplicationTests>(
         "samples", "an application indexes a document and finds it with its API key, in C#, Python and JavaScript",
@@ -27,10 +27,10 @@ public sealed class ApplicationTests : LabScenario
     [NeedsProcess("the sample programs", Tier.Scheduled)]
     public async Task Application_StartedWithItsSecretsArn_UsesItsOwnIndicesAndNoOthers()
     {
-        var run = await Lab.Copy.RunWithAsync(null, _page.Take(Shop));
+        var run = await Lab.Copy.RunWithAsync(null, _page.Take(ShopCommand));
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Matches(@"Login +arn:aws:ssm:\S+/logins/shop\s+CA +arn:\S+\s+Security group +sg-", run.Output);
-        Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(Shop))).Result);
+        Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(ShopCommand))).Result);
         using var other = (await StartAsync("shopping")).Client();
         (await other.PutAsJsonAsync("shopping/_doc/1?refresh", new { text = "private" })).EnsureSuccessStatusCode();
         Assert.Contains("AccessDenied", (await new ApplicationTask(Lab, "shop").StartAsync(policyOwner: "shopping")).Reason);
@@ -62,22 +62,22 @@ public sealed class ApplicationTests : LabScenario
     public async Task Login_RotatedThroughTheBastion_WorksUntilItIsRetired()
     {
         using var oldClient = (await StartAsync("shop")).Client();
-        await RunAsync([.. _page.Take($"{Shop} --login-action rotate"), "--cluster-access", "ssm"]);
+        await RunAsync([.. _page.Take($"{ShopCommand} --login-action rotate"), "--cluster-access", "ssm"]);
         using var newClient = (await StartAsync("shop")).Client();
-        var refusal = await Assert.ThrowsAsync<StageException>(() => RunAsync(_page.Take($"{Shop} --login-action rotate")));
-        Assert.EndsWith($"{Shop} --login-action retire", refusal.WayOut);
+        var refusal = await Assert.ThrowsAsync<StageException>(() => RunAsync(_page.Take($"{ShopCommand} --login-action rotate")));
+        Assert.EndsWith($"{ShopCommand} --login-action retire", refusal.WayOut);
         Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), (await StatusAsync(oldClient), await StatusAsync(newClient)));
 
-        await RunAsync(_page.Take($"{Shop} --login-action retire"));
+        await RunAsync(_page.Take($"{ShopCommand} --login-action retire"));
         Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), (await StatusAsync(oldClient), await StatusAsync(newClient)));
 
         // A deleted user is recreated with the password that the running tasks already use.
         using var admin = await Lab.HttpAsync();
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(admin, "DELETE _security/user/shop-b"));
-        await RunAsync(_page.Take(Shop));
+        await RunAsync(_page.Take(ShopCommand));
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(newClient));
 
-        await RunAsync(_page.Take($"{Shop} --login-action remove"));
+        await RunAsync(_page.Take($"{ShopCommand} --login-action remove"));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(newClient));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(admin, "GET _security/role/quorum_application_shop"));
         await Assert.ThrowsAsync<StageException>(() => CurlAsync(_page.Take("./build.sh Connect --connect-as shop"), ""));
@@ -89,7 +89,7 @@ public sealed class ApplicationTests : LabScenario
     [NeedsProcess("the port of Connect")]
     public async Task Reader_ThroughConnect_ReadsWhatTheApplicationWroteAndWritesNothing(string access)
     {
-        await RunAsync(_page.Take(Shop));
+        await RunAsync(_page.Take(ShopCommand));
         await RunAsync(_page.Take("./build.sh Reader --reader-name ann --reader-indices \"shop-*\""));
         string[] shop = [.. _page.Take("./build.sh Connect --connect-as shop"), "--cluster-access", access];
         string[] ann = [.. _page.Take("./build.sh Connect --connect-as ann"), "--cluster-access", access];
@@ -105,7 +105,7 @@ public sealed class ApplicationTests : LabScenario
     {
         using var admin = await Lab.HttpAsync();
         await admin.PutAsJsonAsync("_security/user/wiki-b", new { password = Passwords.Make(), roles = Array.Empty<string>() });
-        await RunAsync(_page.Take(Shop));
+        await RunAsync(_page.Take(ShopCommand));
 
         var wiki = await Assert.ThrowsAsync<StageException>(() => RunAsync("Application", "--application-name", "wiki"));
         var shop = await Assert.ThrowsAsync<StageException>(() => RunAsync("Reader", "--reader-name", "shop", "--reader-indices", "*"));

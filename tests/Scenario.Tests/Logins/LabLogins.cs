@@ -56,7 +56,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     /// <summary>Applies the files in <c>cluster/</c>, as Deploy does after the roll.</summary>
     public Task<StageOutcome> ApplyDeclarationsAsync(params string[] options) => lab.OnClusterAsync(
         (context, cluster) => new ClusterDeclarations(context)
-            .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default),
+            .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.SilentProgress, default),
         lab.SettingsFor(options));
 
     /// <returns>The snapshot's name.</returns>

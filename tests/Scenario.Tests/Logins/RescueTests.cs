@@ -16,7 +16,7 @@ namespace Quorum.Scenarios.Logins;
 
 public sealed class RescueTests : LabScenario
 {
-    private const string Security = ".security-7";
+    private const string SecurityIndex = ".security-7";
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -35,10 +35,11 @@ public sealed class RescueTests : LabScenario
         await WriteAsync(31);
         await Lab.FillAsync("healthy");
         var shards = await client.ShardsAsync(default);
-        var slot = shards.Single(copy => copy.Index == Security).NodeName!;
+        var slot = shards.Single(copy => copy.Index == SecurityIndex).NodeName!;
         var lostShard = shards.Single(copy => copy.Index == "notes" && copy.NodeName == slot).Shard;
         await client.RefreshAsync("notes", default);
-        var written = await client.ReadDocumentsAsync(new("notes", Shards: [lostShard]), pages => pages.SingleAsync().AsTask(), default);
+        var lostShardDocuments = await client.ReadDocumentsAsync(
+            new("notes", Shards: [lostShard]), pages => pages.SingleAsync().AsTask(), default);
         string[] command = ["--restore-indices", "notes", "--confirm", Lab.Settings.ClusterName];
 
         await RunAsync(slot, tasks: 0);
@@ -55,7 +56,7 @@ public sealed class RescueTests : LabScenario
         var repaired = await Lab.RestoreAsync(command);
 
         Assert.Contains(repaired.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lostShard}] after"));
-        Assert.Equal(60 - written.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
+        Assert.Equal(60 - lostShardDocuments.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
         Assert.DoesNotContain(await client.NamesInUseAsync(default), name => name.StartsWith("quorum-"));
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
         // Only the partial snapshot contains this index.

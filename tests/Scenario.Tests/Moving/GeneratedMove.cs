@@ -86,9 +86,9 @@ internal sealed class GeneratedMove
             if (_activity.Events.Contains(GiveUpEvent(part))) await BlockAsAdvisedAsync(lastRound, part);
 
             _activity.StopEventsFor(index => IsInPart(part, index));
-            var names = await _comparer.RequireAsync(
+            var comparedCount = await _comparer.RequireAsync(
                 index => parts[..(position + 1)].Any(moved => IsInPart(moved, index)), IsAliasReported);
-            Require(names > 0, "nothing was compared");
+            Require(comparedCount > 0, "nothing was compared");
             Require(await GiveUpCommandAsync() is null, "property 4: Status shows a move that has ended");
 
             var health = await _newCluster.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
@@ -103,13 +103,13 @@ internal sealed class GeneratedMove
     {
         var indices = (await _comparer.IndicesAsync(_old.Client)).Where(index => IsInPart(part, index.Key)).ToList();
         var closed = indices.Where(index => ResponseComparer.IsClosed(index.Value)).Select(index => index.Key);
-        List<string> notMovedNames = [.. _activity.Unmovable, .. closed];
+        List<string> notMovedNames = [.. _activity.UnmovableNames, .. closed];
         var open = indices.Where(index => !ResponseComparer.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
         if (open.Exists(settings => settings[SourceCluster.AmazonOnlySetting] is not null))
             notMovedNames.Add(SourceCluster.AmazonOnlySetting);
         notMovedNames.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
 
-        foreach (var (index, phrase) in _activity.Differences.Where(each => IsInPart(part, each.Index)))
+        foreach (var (index, phrase) in _activity.ExpectedPlanPhrases.Where(each => IsInPart(part, each.Index)))
         {
             var isReported = plan.Output.Split('\n').Any(line => line.Contains(index, StringComparison.Ordinal) && line.Contains(phrase));
             Require(isReported, $"property 1: the first plan does not say \"{phrase}\" of {index}: {plan.Output}");
@@ -199,7 +199,7 @@ internal sealed class GeneratedMove
     {
         var advised = lastRound.Output.Split('\n')
             .Where(line => line.Contains("to block writes, set index.blocks.write=true", StringComparison.Ordinal));
-        foreach (var (index, _) in _activity.Differences.Where(each => IsInPart(part, each.Index)))
+        foreach (var (index, _) in _activity.ExpectedPlanPhrases.Where(each => IsInPart(part, each.Index)))
         {
             if (advised.Any(line => line.Contains(index, StringComparison.Ordinal)))
                 await _newCluster.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":true}""");
@@ -251,7 +251,7 @@ internal sealed class GeneratedMove
         }
 
         string[] apis = ["_scripts", "_synonyms"];
-        foreach (var path in _activity.Unmovable.SelectMany(name => apis.Select(api => $"/{api}/{name}")))
+        foreach (var path in _activity.UnmovableNames.SelectMany(name => apis.Select(api => $"/{api}/{name}")))
             await _old.Client.TrySendAsync("DELETE", path, null);
     }
 

@@ -21,10 +21,10 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     public HashSet<string> ChangedIndices { get; } = [];
 
     /// <summary>The names of the old cluster's initial settings, definitions and indices that a move does not copy.</summary>
-    public List<string> Unmovable { get; } = [];
+    public List<string> UnmovableNames { get; } = [];
 
     /// <summary>For each listed index, a phrase that the first plan must print about that index.</summary>
-    public List<(string Index, string Words)> Differences { get; } = [];
+    public List<(string Index, string Phrase)> ExpectedPlanPhrases { get; } = [];
 
     public IReadOnlyList<string> OpenIndices => _openIndices;
 
@@ -33,7 +33,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     private string ReadAlias => $"{prefix}reading";
 
-    private string Current => $"{prefix}current";
+    private string CurrentAlias => $"{prefix}current";
 
     private Func<string, Task>[] AdministratorEvents =>
         [AddFieldAsync, ChangeSettingAsync, RemoveSettingAsync, AddAnalyzerAsync, RemoveRuntimeFieldAsync, SwapAliasAsync, ExpireAsync];
@@ -108,7 +108,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         if (!OneIn(3) || !(await old.TrySendAsync("PUT", $"/{index}", body)).IsSuccess) return;
 
         ChangedIndices.Add(index);
-        Differences.Add((index, phrase));
+        ExpectedPlanPhrases.Add((index, phrase));
         Events.Add($"an index that a plan must name ({phrase}): {index}");
     }
 
@@ -118,7 +118,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         await old.SendAsync("PUT", "/_cluster/settings", $$"""{ "persistent": { "{{ClusterSetting}}": {{(isSet ? "777" : "null")}} } }""");
         if (!isSet) return;
 
-        Unmovable.Add(ClusterSetting);
+        UnmovableNames.Add(ClusterSetting);
         Events.Add($"a cluster setting: {ClusterSetting}");
     }
 
@@ -132,7 +132,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     {
         if (!OneIn(3) || !(await old.TrySendAsync("PUT", $"{api}/{name}", body)).IsSuccess) return;
 
-        Unmovable.Add(name);
+        UnmovableNames.Add(name);
         Events.Add($"{name.Replace(prefix, "", StringComparison.Ordinal)}: {name}");
     }
 
@@ -204,11 +204,12 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     /// <summary>Points the alias to another index, unless its applications have already left the old cluster.</summary>
     private async Task SwapAliasAsync(string index)
     {
-        var indices = await IndicesOfAliasAsync(Current);
+        var indices = await IndicesOfAliasAsync(CurrentAlias);
         if (!indices.TrueForAll(_openIndices.Contains)) return;
 
-        var removals = indices.Select(other => new JsonObject { ["remove"] = new JsonObject { ["index"] = other, ["alias"] = Current } });
-        await UpdateAliasesAsync([.. removals, AddAliasAction(index, Current)]);
+        var removals = indices.Select(
+            other => new JsonObject { ["remove"] = new JsonObject { ["index"] = other, ["alias"] = CurrentAlias } });
+        await UpdateAliasesAsync([.. removals, AddAliasAction(index, CurrentAlias)]);
         Events.Add($"a swapped alias: {index}");
     }
 

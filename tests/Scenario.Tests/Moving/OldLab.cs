@@ -47,7 +47,7 @@ internal sealed class OldLab(Lab oldLab, PlainClient client, Uri node) : SourceC
 
         var old = new OldLab(oldLab, new(await oldLab.HttpAsync(), lab), nodes[0]);
         old.CredentialHooks.Variables[OldLogin.CaFileVariable] = oldLab.PathOf("ca.pem");
-        old.CredentialHooks.Variables[OldLogin.Password] = login.Password;
+        old.CredentialHooks.Variables[OldLogin.PasswordVariable] = login.Password;
         return old;
     }
 

@@ -22,12 +22,12 @@ internal sealed class ResponseComparer(PlainClient oldCluster, PlainClient newCl
         (await cluster.GetAsync($"/{prefix}*?flat_settings=true&expand_wildcards=all")).AsObject();
 
     /// <summary>Compares the indices that have moved, and each alias that points to one of them.</summary>
-    /// <param name="writesElsewhere">
+    /// <param name="mayWriteIndexDiffer">
     /// Takes an alias and its moved indices. Returns true if an earlier move created the alias and the plan has reported that its write
     /// index differs.
     /// </param>
     /// <returns>The number of indices and aliases that were compared.</returns>
-    public async Task<int> RequireAsync(Predicate<string> hasMoved, Func<string, IEnumerable<string>, bool>? writesElsewhere = null)
+    public async Task<int> RequireAsync(Predicate<string> hasMoved, Func<string, IEnumerable<string>, bool>? mayWriteIndexDiffer = null)
     {
         var oldValues = await IndicesAsync(oldCluster);
         var newValues = await IndicesAsync(newCluster);
@@ -53,7 +53,8 @@ internal sealed class ResponseComparer(PlainClient oldCluster, PlainClient newCl
             }
 
             if (alias.All(moved.Contains)) await RequireSameDocumentsAsync(alias.Key);
-            if (writesElsewhere?.Invoke(alias.Key, alias.Intersect(moved)) != true) await RequireSameTargetAsync(alias.Key, moved.Contains);
+            if (mayWriteIndexDiffer?.Invoke(alias.Key, alias.Intersect(moved)) != true)
+                await RequireSameTargetAsync(alias.Key, moved.Contains);
         }
 
         return moved.Count + aliases.Count;

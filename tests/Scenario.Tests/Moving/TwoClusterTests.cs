@@ -152,8 +152,8 @@ public sealed class TwoClusterTests : IAsyncLifetime
             { "cluster": ["monitor"], "indices": [{ "names": ["shop"], "privileges": ["monitor", "view_index_metadata"] }] }
             """);
         await OldClient.SendAsync("PUT", "/_security/user/mover", """{"password":"a-long-password","roles":["mover"]}""");
-        _old.CredentialHooks.Variables[OldLogin.User] = "mover";
-        _old.CredentialHooks.Variables[OldLogin.Password] = "a-long-password";
+        _old.CredentialHooks.Variables[OldLogin.UserVariable] = "mover";
+        _old.CredentialHooks.Variables[OldLogin.PasswordVariable] = "a-long-password";
 
         await ExpectRefusalAsync(
             "--move-last", "wages: your login for the old cluster has no permission to see it", "synonym sets were not compared");

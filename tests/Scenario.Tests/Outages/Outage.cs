@@ -16,7 +16,7 @@ internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> 
             slot => slot.Inventory.ClosedZones.Add(slot.Instance.Zone),
             slot => slot.Inventory.ClosedZones.Clear()) with
         {
-            IsOfAZone = true,
+            IsAlwaysZonal = true,
             UselessAdvice = ["expects the zone to recover"],
         },
         new("hung-instance", "instance-impaired", slot => SetHung(slot, true), slot => SetHung(slot, false)),
@@ -50,7 +50,7 @@ internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> 
         },
     ];
 
-    public bool IsOfAZone { get; init; }
+    public bool IsAlwaysZonal { get; init; }
 
     /// <summary>Whether the outage is always temporary, and waiting is the only fix.</summary>
     public bool IsAlwaysTemporary { get; init; }

@@ -35,7 +35,7 @@ public sealed class OutagePropertyTests
         from isZonal in new[] { false, true }
         from isPermanent in new[] { false, true }
         from inARoll in new[] { false, true }
-        where (isZonal || !outage.IsOfAZone) && !(isPermanent && outage.IsAlwaysTemporary)
+        where (isZonal || !outage.IsAlwaysZonal) && !(isPermanent && outage.IsAlwaysTemporary)
         select (outage.Name, isZonal, isPermanent, inARoll);
 
     [Theory]

@@ -8,7 +8,7 @@ namespace Quorum.Scenarios.Outages;
 /// <summary>Tests the load balancer and Kibana when a zone is replaced, and when the previous zone's resources are deleted.</summary>
 public sealed class PreviousZoneTests : CompanyScenario
 {
-    private const string DeleteZone = "Deploy --allow es-c1-data", Endpoint = "urn:shop", Principal = "arn:aws:iam::222222222222:root";
+    private const string DeleteZone = "Deploy --allow es-c1-data", EndpointUrn = "urn:shop", Principal = "arn:aws:iam::222222222222:root";
 
     private static readonly string[] NewSubnets = ["private-a-id", "private-b-id", "private-d-id"];
 
@@ -55,7 +55,7 @@ public sealed class PreviousZoneTests : CompanyScenario
         Assert.False(Exists("es-c1-data") || Exists("nat-c"));
         Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra --dry-run"));
 
-        Lab.World.Do(() => Account.Remove(Endpoint));
+        Lab.World.Do(() => Account.Remove(EndpointUrn));
         await RunInWorkflowAsync("Deploy");
 
         Assert.Equal(NewSubnets, BalancersSubnets);
@@ -194,6 +194,6 @@ public sealed class PreviousZoneTests : CompanyScenario
     private void ConnectEndpoint(string serviceId)
     {
         var inputs = new JsonObject { ["serviceName"] = $"com.amazonaws.vpce.eu-central-1.{serviceId}" };
-        Lab.World.Do(() => Account.Put(new(ResourceTypes.Endpoint, "shop", Endpoint, inputs, Custom: true, "vpce-shop")));
+        Lab.World.Do(() => Account.Put(new(ResourceTypes.Endpoint, "shop", EndpointUrn, inputs, Custom: true, "vpce-shop")));
     }
 }

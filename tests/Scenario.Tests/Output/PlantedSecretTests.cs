@@ -10,8 +10,10 @@ namespace Quorum.Scenarios.Output;
 /// <summary>Plants a secret in each kind of input, and searches everything that Quorum shows or leaves for it.</summary>
 public sealed class PlantedSecretTests : LabScenario
 {
-    private const string Secret = "pl4nted_Zq7xKw9v", PipelineFile = "cluster/ingest/hook.json", Earlier = ".nuke/temp/earlier.json";
-    private const string SummaryFile = ".nuke/temp/summary.md", PlanSince = $"Plan --since {Earlier}";
+    private const string Secret = "pl4nted_Zq7xKw9v",
+        PipelineFile = "cluster/ingest/hook.json",
+        EarlierPlanFile = ".nuke/temp/earlier.json";
+    private const string SummaryFile = ".nuke/temp/summary.md", PlanSince = $"Plan --since {EarlierPlanFile}";
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -26,7 +28,7 @@ public sealed class PlantedSecretTests : LabScenario
         Assert.Contains(Secret, await Lab.SendAsync("GET", "/_ingest/pipeline/hook"));
         Assert.Contains("Deploy would change nothing", await RunWithoutLeakAsync("Plan"));
 
-        File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
+        File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(EarlierPlanFile));
         WriteClusterFiles($"{Secret}2");
         PutOptions($"{Secret}2");
         string[] commands = [PlanSince, "Plan", "Deploy", "History", "Status", "Status --json", "Smoke", "Logs", "Export"];
@@ -54,7 +56,7 @@ public sealed class PlantedSecretTests : LabScenario
     {
         PutOptions(Secret);
         await RunWithoutLeakAsync("Plan");
-        File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
+        File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(EarlierPlanFile));
         var unchangedPlan = await RunWithoutLeakAsync(PlanSince);
         Assert.Contains("Deploy would change nothing", unchangedPlan);
         Assert.DoesNotContain("tags", unchangedPlan);
@@ -80,7 +82,7 @@ public sealed class PlantedSecretTests : LabScenario
         values[values.Single(value => value.Key.EndsWith("fingerprint.salt", StringComparison.Ordinal)).Key] = Secret;
 
         // Releases masked only the login of a URL.
-        Lab.Copy.Write(Earlier, plan.ToJsonString().Replace($"//ann:{Secret}@", $"//{Redaction.Mark}@"));
+        Lab.Copy.Write(EarlierPlanFile, plan.ToJsonString().Replace($"//ann:{Secret}@", $"//{Redaction.Mark}@"));
         Lab.Copy.Write(PipelineFile, PipelineWith(Secret).Replace("\"first\"", "\"second\""));
         var output = await RunWithoutLeakAsync(PlanSince);
 

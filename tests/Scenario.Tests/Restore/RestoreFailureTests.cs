@@ -11,7 +11,7 @@ namespace Quorum.Scenarios.Restore;
 /// <summary>Tests restores that run into rejected requests, concurrent changes, or leftovers from an earlier run.</summary>
 public sealed class RestoreFailureTests : LabScenario
 {
-    private const string Repair = $"RestoreData --restore-indices films+maps+songs --confirm {Lab.ClusterName}";
+    private const string RepairCommand = $"RestoreData --restore-indices films+maps+songs --confirm {Lab.ClusterName}";
     private const string RestoreAsCopy = "RestoreData --restore-indices books --restore-prefix old-";
     private const int Documents = 12;
 
@@ -30,7 +30,7 @@ public sealed class RestoreFailureTests : LabScenario
         Assert.Contains("no original to compare with", copyRun.Output);
 
         Assert.Contains("The restore stopped", await ExpectRefusalAsync("GET /films"));
-        await Lab.RunAsync(Repair, interruptAt: "refilling");
+        await Lab.RunAsync(RepairCommand, interruptAt: "refilling");
         Assert.Empty(await WriteBlockedIndicesAsync());
 
         var partialRepairOutput = await ExpectRefusalAsync("/_bulk", "POST /maps/_close", "DELETE /quorum-refill-songs");
@@ -48,7 +48,7 @@ public sealed class RestoreFailureTests : LabScenario
         Assert.Equal(["films"], await WriteBlockedIndicesAsync());
 
         await Lab.SendAsync("POST", "/films/_close");
-        await Lab.MustAsync(Repair);
+        await Lab.MustAsync(RepairCommand);
         Assert.Empty(await WriteBlockedIndicesAsync());
         foreach (var index in DamagedIndices) Assert.Equal(Documents, (await Lab.DigestAsync(index)).Count);
     }
@@ -209,7 +209,7 @@ public sealed class RestoreFailureTests : LabScenario
         HttpTransport.TestOverride = cas => new RejectingHandler(callsToReject) { InnerHandler = originalTransport(cas) };
         try
         {
-            var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(Repair), new() { OnOutput = RejectOnceRepairing });
+            var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(RepairCommand), new() { OnOutput = RejectOnceRepairing });
             Assert.False(run.Succeeded, run.Output);
             return run.Output;
         }

@@ -49,26 +49,26 @@ public sealed class LongSnapshotTests : LabScenario
         for (var number = 0; !rollTask.IsCompleted; number++)
         {
             await Lab.Clock.Delay(TimeSpan.FromSeconds(15), Lab.Cancellation);
-            await BeginAsync(number % 2 == 0 ? Backup : OwnRepository, $"scheduled-{number}");
+            await BeginAsync(number % 2 == 0 ? BackupRepository : OwnRepository, $"scheduled-{number}");
         }
 
         Assert.Contains("so the complete snapshot quorum-after-roll-", (await rollTask).Output);
         Assert.DoesNotContain("PARTIAL", await StatesAsync(OwnRepository));
-        Assert.Contains("PARTIAL", await StatesAsync(Backup));
-        Assert.DoesNotContain("PARTIAL PARTIAL", await StatesAsync(Backup));
+        Assert.Contains("PARTIAL", await StatesAsync(BackupRepository));
+        Assert.DoesNotContain("PARTIAL PARTIAL", await StatesAsync(BackupRepository));
     }
 
     [Fact]
     public async Task Roll_ThatInterruptsABackupAndFails_BeginsAnother()
     {
         await Lab.SetSnapshotDurationAsync(seconds: 600);
-        await Lab.SendAsync("PUT", $"/_snapshot/{Backup}/long");
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackupRepository}/long");
         Lab.BreakConfiguration();
 
         var run = await Lab.RunAsync("Deploy --write-proof false --skip-rules no-snapshot-running");
 
         Assert.Contains("rolled back", run.Output);
-        Assert.StartsWith("quorum-after-roll-", (await Lab.SnapshotNamesAsync(Backup))[^1]);
+        Assert.StartsWith("quorum-after-roll-", (await Lab.SnapshotNamesAsync(BackupRepository))[^1]);
     }
 
     private async Task BeginAsync(string repository, string name)

@@ -57,7 +57,7 @@ public sealed class RehearsalParityTests : LabScenario
         await Lab.SetSnapshotDurationAsync(seconds: 10);
         await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.OwnRepository}/first");
         await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
-        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.Backup}/second");
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.BackupRepository}/second");
 
         await CompareAsync("Restart --skip-rules no-snapshot-running", expected: [".Backups=second", ".SnapshotsInFlight=2"]);
     }
@@ -78,7 +78,7 @@ public sealed class RehearsalParityTests : LabScenario
         var commandTask = Lab.MustAsync($"{command} --write-proof false");
         while (!commandTask.IsCompleted)
         {
-            var (before, httpFields, after) = (Rehearse(), await ReadAsync(httpReader, client, shape), Rehearse());
+            var (before, httpFields, after) = (ReadModelFields(), await ReadAsync(httpReader, client, shape), ReadModelFields());
             if (before is not null && httpFields is not null && after is not null && before.SetEquals(after))
             {
                 compared.UnionWith(httpFields);
@@ -93,7 +93,7 @@ public sealed class RehearsalParityTests : LabScenario
         Assert.True(differences.Count == 0, string.Join('\n', differences.DistinctBy(field => field.Split('=')[0])));
         Assert.Empty(expected.Except(compared));
 
-        HashSet<string>? Rehearse() => Lab.World.Do(() =>
+        HashSet<string>? ReadModelFields() => Lab.World.Do(() =>
             Model.Cluster is { Master: not null } state ? Fields(modelReader.Read(state, state.Nodes, default), "").ToHashSet() : null);
     }
 

@@ -74,13 +74,13 @@ public sealed class ReshapeTests : LabScenario
         var clientReport = await clients.ObserveDuringAsync(async () =>
         {
             run = await KilledRunner.DeployAsync(lab);
-            Assert.True(run is { Succeeded: true, KilledAt.Count: > 0 }, run.Output);
+            Assert.True(run is { Succeeded: true, KilledAtSteps.Count: > 0 }, run.Output);
         });
         var nodes = await (await lab.ClientAsync()).NodesAsync(lab.Cancellation);
         Assert.Equal(masters, nodes.Where(node => node.MasterEligible).Select(node => node.Name));
         Assert.Equal(DataSlots.Union(masters).Count(), nodes.Count);
         Assert.True(clientReport.ShowsNoDisruption(masterChanges), $"{clientReport}");
-        return $"{run.KilledAt.Count} kills, {clientReport}";
+        return $"{run.KilledAtSteps.Count} kills, {clientReport}";
     }
 
     private async Task AddMastersAsync()

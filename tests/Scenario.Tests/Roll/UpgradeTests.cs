@@ -29,8 +29,8 @@ public sealed class UpgradeTests : LabScenario
         var older = To(Lab, "8.16.4");
         await Lab.DeployAsync(older);
         var before = await Lab.TasksAsync();
-        var kept = await Lab.FillAsync("kept");
-        IReadOnlyList<string[]> printed = [];
+        var originalDigest = await Lab.FillAsync("kept");
+        IReadOnlyList<string[]> advisedCommands = [];
         var goodConfig = Lab.BreakConfiguration();
 
         var slot = await HaltAsync();
@@ -71,14 +71,14 @@ public sealed class UpgradeTests : LabScenario
                 ["(1) either fix forward", "(2) or try to roll back", "(3) or wipe and rebuild", "(4) or restore the snapshot"];
             Assert.All(remedies, remedy => Assert.Contains(remedy, ended.Report.WayOut));
             Assert.Equal(deploy, ended.Commands()[0]);
-            printed = ended.Commands();
+            advisedCommands = ended.Commands();
             return Assert.Single(ended.Report.Touched);
         }
 
         async Task WipeAsync()
         {
             var command = page.Take("./build.sh WipeSlot --profile prod --slot-to-wipe es-a1");
-            Assert.Equal([.. command[..^1], slot], printed.Single(each => each[0] == "WipeSlot"));
+            Assert.Equal([.. command[..^1], slot], advisedCommands.Single(each => each[0] == "WipeSlot"));
             var running = await Lab.TasksAsync();
             var nodeIdFile = Path.Combine(Lab.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
             var oldNodeId = (string)JsonNode.Parse(File.ReadAllText(nodeIdFile))!["NodeId"]!;
@@ -89,7 +89,7 @@ public sealed class UpgradeTests : LabScenario
             Assert.Contains("joined with Elasticsearch 8.16.4", wiped.Outcome.Summary);
             Assert.DoesNotContain(await (await Lab.ClientAsync()).NodesAsync(default), node => node.Id == oldNodeId);
             Assert.Equal(TasksOfOtherSlots(running), TasksOfOtherSlots(await Lab.TasksAsync()));
-            Assert.Equal((HealthStatus.Green, kept), ((await Lab.StatusAsync()).Health, await Lab.DigestAsync("kept")));
+            Assert.Equal((HealthStatus.Green, originalDigest), ((await Lab.StatusAsync()).Health, await Lab.DigestAsync("kept")));
         }
 
         async Task RestoreElsewhereAsync()
@@ -100,14 +100,14 @@ public sealed class UpgradeTests : LabScenario
             page.Take("./build.sh Deploy --profile restored");
             var command = page.Take(
                 "./build.sh RestoreData --profile restored --restore-from quorum-prod --restore-snapshot quorum-before-8.17.2");
-            Assert.Equal(command.Select(word => word.Replace("prod", "test")), printed.Single(each => each[0] == "RestoreData"));
+            Assert.Equal(command.Select(word => word.Replace("prod", "test")), advisedCommands.Single(each => each[0] == "RestoreData"));
             try
             {
                 File.WriteAllText(Lab.ConfigPath, goodConfig);
                 await Lab.DeployAsync(restoredCluster);
-                await Lab.RestoreAsync(printed.Single(each => each[0] == "RestoreData"), restoredCluster);
+                await Lab.RestoreAsync(advisedCommands.Single(each => each[0] == "RestoreData"), restoredCluster);
                 await Lab.SmokeAsync(restoredCluster);
-                Assert.Equal(kept, await Lab.DigestAsync("kept", restoredCluster));
+                Assert.Equal(originalDigest, await Lab.DigestAsync("kept", restoredCluster));
             }
             finally
             {

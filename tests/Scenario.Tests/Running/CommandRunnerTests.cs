@@ -234,7 +234,7 @@ public sealed class CommandRunnerTests : LabScenario
         using var holder = new StageContext(Lab.Settings, Lab.Clock);
         await using var hold = await holder.Lock.HoldAsync(default);
         var writes = await WritesAsync(work);
-        Assert.True((await holder.Store.HeartbeatAsync(holder.Lock.SharedLock, Lab.Clock.Now, default)).Held);
+        Assert.True((await holder.Store.HeartbeatAsync(holder.Lock.BorrowingOwner, Lab.Clock.Now, default)).Held);
         return writes.Where(write => !write.EndsWith("/roll/lock", StringComparison.Ordinal));
     }
 

@@ -12,7 +12,7 @@ public sealed class LostLockTests : LabScenario
     public async Task Run_ThatHasLostTheLock_StillReadsButStopsNoSlot()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        Assert.Throws<InvalidOperationException>(() => context.Lock.SharedLock);
+        Assert.Throws<InvalidOperationException>(() => context.Lock.BorrowingOwner);
         await using var hold = await context.Lock.HoldAsync(Lab.Cancellation);
         var inner = await context.Lock.HoldAsync(Lab.Cancellation);
         await inner.DisposeAsync();

@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Snapshots;
 /// <summary>A cluster with a snapshot every 30 minutes in each of two repositories.</summary>
 internal static class BackedUpCluster
 {
-    public const string OwnRepository = "quorum", Backup = "quorum-backup", Bucket = "acme-backups";
+    public const string OwnRepository = "quorum", BackupRepository = "quorum-backup", Bucket = "acme-backups";
 
     public const string Options = $"snapshotInterval=30m;backupBucket={Bucket}@eu-west-3";
 
@@ -30,7 +30,7 @@ internal static class BackedUpCluster
         var model = lab.World.Get<SimulatedNodes>().Model;
         lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "wide", shards, bytesPerShard: shardBytes));
         await lab.SendAsync("GET", "/_cluster/health/wide?wait_for_status=green");
-        foreach (var repository in (string[])[OwnRepository, Backup])
+        foreach (var repository in (string[])[OwnRepository, BackupRepository])
         {
             var settings = (await lab.GetAsync($"/_snapshot/{repository}"))[repository]!["settings"]!.DeepClone();
             settings["max_snapshot_bytes_per_sec"] = $"{shards * shardBytes / seconds}b";

@@ -29,7 +29,7 @@ public sealed class LostRegionTests : LabScenario
         var oldFiles = FilesOf(oldFolder.Single());
 
         await Lab.AdvanceDaysAsync(33);
-        var newClusterBackups = await Lab.SnapshotNamesAsync(Backup);
+        var newClusterBackups = await Lab.SnapshotNamesAsync(BackupRepository);
         Assert.Equal(oldFiles, FilesOf(oldFolder.Single()));
         Assert.DoesNotContain(newClusterBackups, name => name.Contains("-nightly-2026.12.02", StringComparison.Ordinal));
 
@@ -41,17 +41,17 @@ public sealed class LostRegionTests : LabScenario
         Lab.AddProfile("old", ("DeployRegion", "eu-central-1"));
         await Lab.MustAsync("LocalUp --profile old");
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
-        var oldClusterBackups = await Lab.SnapshotNamesAsync(Backup);
+        var oldClusterBackups = await Lab.SnapshotNamesAsync(BackupRepository);
         Assert.Equal(oldFiles.Count(file => file.EndsWith(".info", StringComparison.Ordinal)), oldClusterBackups.Count);
 
         await Lab.AdvanceDaysAsync(3);
         await Lab.MustAsync("RestoreDrill");
-        Assert.NotEmpty((await Lab.SnapshotNamesAsync(Backup)).Except(oldClusterBackups));
+        Assert.NotEmpty((await Lab.SnapshotNamesAsync(BackupRepository)).Except(oldClusterBackups));
         Assert.Equal(newFiles, FilesOf(newFolder));
 
         await Lab.MustAsync($"LocalUp --profile {Lab.DefaultProfile}");
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
-        Assert.Empty(newClusterBackups.Except(await Lab.SnapshotNamesAsync(Backup)));
+        Assert.Empty(newClusterBackups.Except(await Lab.SnapshotNamesAsync(BackupRepository)));
     }
 
     [Fact]
@@ -87,8 +87,11 @@ public sealed class LostRegionTests : LabScenario
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
         await lab.MustAsync("Snapshot");
 
-        Assert.Contains($"in {Backup}: books was restored", (await lab.MustAsync("RestoreDrill")).Output, StringComparison.Ordinal);
-        Assert.Contains($"the newest complete snapshot in repository {Backup} is ", (await lab.MustAsync("Status")).Output);
+        Assert.Contains(
+            $"in {BackupRepository}: books was restored",
+            (await lab.MustAsync("RestoreDrill")).Output,
+            StringComparison.Ordinal);
+        Assert.Contains($"the newest complete snapshot in repository {BackupRepository} is ", (await lab.MustAsync("Status")).Output);
         Assert.Contains("RollService      Unchanged", (await lab.MustAsync("Deploy")).Output, StringComparison.Ordinal);
         await (await lab.ClientAsync()).ReloadSynonymsAsync([Lab.Books], lab.Cancellation);
         return new($"{Lab.BookCount} documents came back from each; policies: {string.Join(", ", await lab.PoliciesAsync())}");

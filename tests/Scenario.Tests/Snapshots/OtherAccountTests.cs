@@ -46,9 +46,9 @@ public sealed class OtherAccountTests : LabScenario
         var snapshots = new ClusterSnapshots(
             await Lab.ClientAsync(), goal with { Settings = goal.Settings.Where(each => each.Key != missing).ToDictionary() }, Lab.Clock);
 
-        var failure = await Record.ExceptionAsync(() => snapshots.EnsureAsync(Lab.Quiet, default));
+        var failure = await Record.ExceptionAsync(() => snapshots.EnsureAsync(Lab.SilentProgress, default));
 
-        if (missing == "nothing") Assert.True((await snapshots.TakeAsync("manual", null, Lab.Quiet, default)).Complete);
+        if (missing == "nothing") Assert.True((await snapshots.TakeAsync("manual", null, Lab.SilentProgress, default)).Complete);
         else Assert.Matches(@"generate the policies .* with \./build\.sh Verify", Assert.IsType<StageException>(failure).WayOut);
     }
 

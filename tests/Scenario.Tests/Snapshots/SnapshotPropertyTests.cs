@@ -19,7 +19,8 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     /// <summary>Just before retention runs, a repository has 3 days of frequent snapshots, plus far fewer from other policies.</summary>
     private const int MaxKeptSnapshots = (3 * StepsADay) + 100, MaxListedSnapshots = 12;
 
-    private static readonly string[] Repositories = [OwnRepository, Backup], Alarms = ["snapshot-age", "snapshot-late", "backup-late"];
+    private static readonly string[] Repositories = [OwnRepository, BackupRepository],
+        Alarms = ["snapshot-age", "snapshot-late", "backup-late"];
 
     private readonly HashSet<string> _partialSnapshots = [];
     private TimeSpan _greatestAge;
@@ -53,7 +54,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
 
     [Theory]
     [InlineData(OwnRepository, "snapshot-late")]
-    [InlineData(Backup, "backup-late")]
+    [InlineData(BackupRepository, "backup-late")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Repository_ThatGetsNoSnapshots_IsNamedAlthoughTheOtherIsFresh(string repository, string alarm)
     {

@@ -52,8 +52,8 @@ public sealed class SnapshotSettingsTests : LabScenario
 
         Assert.Contains("The policy of acme-backups needs the statements in artifacts/backup/bucket-policy.json.", Lab.Transcript);
         Assert.Contains("WritesOnlyItsOwnFolder", File.ReadAllText(Lab.PathOf("artifacts/backup/bucket-policy.json")));
-        Assert.Contains($"in {Backup}: books was restored from snapshot quorum-first-", Lab.Transcript);
-        Assert.Contains($"snapshots: the newest complete snapshot in repository {Backup} is ", Lab.Transcript);
+        Assert.Contains($"in {BackupRepository}: books was restored from snapshot quorum-first-", Lab.Transcript);
+        Assert.Contains($"snapshots: the newest complete snapshot in repository {BackupRepository} is ", Lab.Transcript);
         await Lab.MustAsync("RestoreData --restore-from backup --restore-indices books --restore-prefix saved-");
         Assert.Equal(Lab.BookCount, await Lab.CountAsync("saved-books"));
 
@@ -69,9 +69,10 @@ public sealed class SnapshotSettingsTests : LabScenario
     public async Task Policies_OfEveryInterval_AreTakenByANodeAndRunThatOften()
     {
         var client = await Lab.ClientAsync();
-        await client.PutRepositoryAsync(Backup, "fs", new Dictionary<string, string?> { ["location"] = "second" }, default);
+        await client.PutRepositoryAsync(BackupRepository, "fs", new Dictionary<string, string?> { ["location"] = "second" }, default);
         var intervals = SnapshotSchedule.IntervalsHint.Split([", ", " or "], StringSplitOptions.None);
-        foreach (var (interval, name) in intervals.SelectMany(_ => (string[])[OwnRepository, Backup], (interval, name) => (interval, name)))
+        foreach (var (interval, name) in intervals.SelectMany(
+            _ => (string[])[OwnRepository, BackupRepository], (interval, name) => (interval, name)))
         {
             var goal = new RepositoryGoal(name, "fs", new Dictionary<string, string?>()) { Schedule = new(interval, Days: 400) };
             var policies = new SnapshotPolicies(client, goal);

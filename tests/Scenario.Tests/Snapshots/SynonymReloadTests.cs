@@ -5,7 +5,7 @@ namespace Quorum.Scenarios.Snapshots;
 /// <summary>A command must reload the synonyms after it has restored them or has started all nodes at the same time.</summary>
 public sealed class SynonymReloadTests : LabScenario
 {
-    private const string Index = """
+    private const string IndexDefinition = """
         {"settings":{"analysis":{"filter":{"words":{"type":"synonym_graph","synonyms_set":"words","updateable":true}}}}}
         """;
 
@@ -15,7 +15,7 @@ public sealed class SynonymReloadTests : LabScenario
     internal override Shape Shape => Shape.WithBooks.Then("synonyms", async lab =>
     {
         await lab.SendAsync("PUT", "/_synonyms/words", """{"synonyms_set":[{"synonyms":"tv, television"}]}""");
-        await lab.SendAsync("PUT", "/products", Index);
+        await lab.SendAsync("PUT", "/products", IndexDefinition);
         await lab.MustAsync("Snapshot");
     });
 

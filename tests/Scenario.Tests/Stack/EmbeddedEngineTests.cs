@@ -20,7 +20,7 @@ public sealed class EmbeddedEngineTests : LabScenario
     public async Task Engine_InTheRecordedLifeOfAStack_RespondsAsPulumiDid()
     {
         await Lab.MustAsync("LocalUp");
-        using var engine = new StackAccess(Lab.Clock, null, null).EngineOf(Lab.Settings, writes: true, Lab.Quiet);
+        using var engine = new StackAccess(Lab.Clock, null, null).EngineOf(Lab.Settings, canWrite: true, Lab.SilentProgress);
         await engine.ConfigureAsync(Lab.Settings.Infra, default);
         var refused = Lab.World.Get<Provider>().RefusedResources;
         var state = StackState.Missing;
@@ -135,5 +135,5 @@ public sealed class EmbeddedEngineTests : LabScenario
         Assert.EndsWith("\n\n", File.ReadAllText(file));
     }
 
-    private Task<ProvisionResult> RunAsync() => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.Quiet, default);
+    private Task<ProvisionResult> RunAsync() => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.SilentProgress, default);
 }

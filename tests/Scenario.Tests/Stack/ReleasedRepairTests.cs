@@ -40,7 +40,7 @@ public sealed class ReleasedRepairTests : CompanyScenario
         var advice = PrintedAdvice.First((await Lab.RunAsync("ProvisionInfra --dry-run")).Output)!;
 
         Assert.Contains("key: adopted", (await Lab.MustAsync(advice.Commands[0])).Output);
-        Assert.Single(Account.Graph.OfType(ResourceTypes.Key));
+        Assert.Single(Account.Graph.OfType(ResourceTypes.KmsKey));
         Assert.Contains("nothing to change", (await Lab.MustAsync("ProvisionInfra")).Output);
     }
 

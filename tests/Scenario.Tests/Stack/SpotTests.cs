@@ -148,7 +148,7 @@ public sealed class SpotTests : CompanyScenario
         await Lab.MustAsync("Deploy");
         new SimulatedTeam(Lab).DowngradeRecordToLastRelease();
         await MoveToSpotAsync(Lab);
-        await new Runner { DiesAfter = Terminate }.RunAsync(() => Lab.RunAsync("Deploy"));
+        await new Runner { DiesAfterWrite = Terminate }.RunAsync(() => Lab.RunAsync("Deploy"));
         await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
         await Lab.MustAsync("Deploy");
 
@@ -201,7 +201,7 @@ public sealed class SpotTests : CompanyScenario
 
     private async Task KillADeploymentAfterAsync(string call)
     {
-        var runner = new Runner { DiesAfter = call };
+        var runner = new Runner { DiesAfterWrite = call };
         await runner.RunAsync(() => Lab.RunAsync("Deploy"));
         Assert.True(runner.IsDead);
 

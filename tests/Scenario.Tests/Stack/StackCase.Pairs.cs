@@ -33,12 +33,15 @@ internal sealed partial class StackCase
     }
 
     /// <summary>Picks the same number of random failure points for each kind of second fault, with and without a name conflict.</summary>
-    public List<FaultPair> Pairs(SeededRandom random, int ofEachKind) =>
+    public List<FaultPair> Pairs(SeededRandom random, int countPerKind) =>
     [
         .. from second in Enum.GetValues<SecondFault>()
            where second != SecondFault.KeyIsScheduledForDeletion || change.Name == "first-run"
            from isNameTaken in (bool[])[false, true]
-           from point in Points.Where(each => !isNameTaken || CanHaveNameConflict(each)).OrderBy(_ => random.NextUInt64()).Take(ofEachKind)
+           from point in Points
+               .Where(each => !isNameTaken || CanHaveNameConflict(each))
+               .OrderBy(_ => random.NextUInt64())
+               .Take(countPerKind)
            select new FaultPair(point, second, isNameTaken, (int)(random.NextUInt64() % RepairWriteCount)),
     ];
 
@@ -112,7 +115,7 @@ internal sealed partial class StackCase
     {
         if (!Account.Graph.OfType(ResourceTypes.Volume).Any()) return;
 
-        var key = Account.Graph.OfType(ResourceTypes.Key).Single();
+        var key = Account.Graph.OfType(ResourceTypes.KmsKey).Single();
         key.Inputs[LookupArea.KeyStateInput] = "PendingDeletion";
         var run = await RunAsync(command);
         Require(!run.Succeeded && run.Output.Contains("cancel-key-deletion"), $"the key's rescue is not advised: {run.Output}");

@@ -26,7 +26,7 @@ internal sealed record FaultPoint(string Resource, int WriteIndex, CallFault Fau
 internal sealed partial class StackCase(Lab lab, StackChange change, SavedState start)
 {
     private static readonly string[] TypesHoldingData =
-        [ResourceTypes.Bucket, ResourceTypes.Key, ResourceTypes.LogGroup, ResourceTypes.Volume, ResourceTypes.Zone];
+        [ResourceTypes.Bucket, ResourceTypes.KmsKey, ResourceTypes.LogGroup, ResourceTypes.Volume, ResourceTypes.HostedZone];
 
     private List<string> _expectedFacts = [];
     private Dictionary<string, LocalCloud.Apply.GraphResource> _appliedResources = [];

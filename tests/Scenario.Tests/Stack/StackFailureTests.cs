@@ -153,7 +153,7 @@ public abstract partial class StackFailureScenarios : LabScenario
     /// <summary>Runs ProvisionInfra, and kills it after AWS has received the call for the given resource.</summary>
     private protected virtual async Task KillAfterAsync(IDisposable? engine, string resource)
     {
-        await new Runner { DiesAfter = resource }.RunAsync(() => Lab.RunAsync(Provision));
+        await new Runner { DiesAfterWrite = resource }.RunAsync(() => Lab.RunAsync(Provision));
         await Lab.Clock.Delay(RollPolicies.For(Lab.Settings).Lock.Expiry * 2, Lab.Cancellation);
     }
 

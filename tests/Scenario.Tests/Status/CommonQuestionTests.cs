@@ -16,7 +16,9 @@ public sealed class CommonQuestionTests : LabScenario
 
         var listed = (await Lab.MustAsync("Snapshot --snapshot-list")).Output;
 
-        Assert.All(mainSnapshots.Concat(await Lab.SnapshotNamesAsync(BackedUpCluster.Backup)), name => Assert.Contains(name, listed));
+        Assert.All(
+            mainSnapshots.Concat(await Lab.SnapshotNamesAsync(BackedUpCluster.BackupRepository)),
+            name => Assert.Contains(name, listed));
         Assert.Matches(@"quorum-backup: \d+ snapshots\n.* UTC .* ago +SUCCESS +[1-9]\d* [KM]iB +quorum-manual-", listed);
         Assert.Contains(mainSnapshots[^1], (await Lab.MustAsync("Snapshot --snapshot-list --dry-run")).Output);
         Assert.Equal(mainSnapshots, await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository));
@@ -54,7 +56,7 @@ public sealed class CommonQuestionTests : LabScenario
         Assert.Contains("notes has too many replicas: each of the 3 eligible nodes already has a copy", status);
         await Lab.MustAsync(PrintedAdvice.First(status)!.Commands[0]);
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
-        Assert.Equal(3 * Lab.Shards, await Lab.StartedCopiesAsync("notes"));
+        Assert.Equal(3 * Lab.ShardCount, await Lab.StartedCopiesAsync("notes"));
     }
 
     [Fact]

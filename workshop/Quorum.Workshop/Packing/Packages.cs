@@ -48,13 +48,15 @@ internal sealed class Packages(string root)
 
             // Skip the API compatibility check for a new major version, which may break the API, and for a build with stand-in packages,
             // whose assemblies differ from the released ones.
-            var last = release is not null && !HaveStandIns && PreviousRelease(release) is { } previous && previous.Major == release.Major
-                ? $"{previous}"
-                : "";
-            if (last != "") await DotNet.RunOrThrowAsync(root, "restore", "src/Quorum.Build", $"-p:LastRelease={last}");
+            var baselineRelease =
+                release is not null && !HaveStandIns && PreviousRelease(release) is { } previous && previous.Major == release.Major
+                    ? $"{previous}"
+                    : "";
+            if (baselineRelease != "")
+                await DotNet.RunOrThrowAsync(root, "restore", "src/Quorum.Build", $"-p:LastRelease={baselineRelease}");
             await DotNet.RunOrThrowAsync(
                 root, "msbuild", "workshop/Template", "-restore", "-t:Pack", "-v:q", "-p:NoBuild=true", $"-p:PackageVersion={version}",
-                $"-p:LastRelease={last}", $"-p:TemplateFolder={scratch}/template", $"-p:NuspecOutputPath={scratch}/",
+                $"-p:LastRelease={baselineRelease}", $"-p:TemplateFolder={scratch}/template", $"-p:NuspecOutputPath={scratch}/",
                 $"-p:PackageOutputPath={scratch}/packages");
             Directory.CreateDirectory(feed);
             foreach (var package in Directory.GetFiles(Path.Combine(scratch, "packages")))

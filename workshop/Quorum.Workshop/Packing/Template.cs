@@ -76,11 +76,11 @@ internal static partial class Template
             files[path] = AccountValuesPattern().Replace(QuorumNamePattern().Replace(Read(path), "{{name}}"), "");
         foreach (var path in Profiles) files[path] = EsVersionPattern().Replace(files[path], InitialEsVersion);
         files[BaseLockPath] = InitialBaseLock(Read(BaseLockPath));
-        foreach (var (profile, key, value) in SettingsForNewClusters) Change(profile, parameters => parameters[key] = value);
+        foreach (var (profile, key, value) in SettingsForNewClusters) EditProfile(profile, parameters => parameters[key] = value);
         foreach (var options in OptionsForNewClusters.GroupBy(option => option.Profile))
         {
             var members = options.Select(option => KeyValuePair.Create<string, JsonNode?>(option.Key, option.Value));
-            Change(options.Key, parameters => parameters["InfraOptions"] = new JsonObject(members));
+            EditProfile(options.Key, parameters => parameters["InfraOptions"] = new JsonObject(members));
         }
         var workflows = Workflows.Select(name => $".github/workflows/{name}.yml").ToList();
         foreach (var path in workflows)
@@ -103,7 +103,7 @@ internal static partial class Template
 
         string Read(string path) => File.ReadAllText(Path.Combine(root, path));
 
-        void Change(string profile, Action<JsonNode> edit)
+        void EditProfile(string profile, Action<JsonNode> edit)
         {
             var path = $".nuke/parameters.{profile}.json";
             var parameters = JsonNode.Parse(files[path], documentOptions: LenientJson)!;

@@ -42,7 +42,7 @@ internal sealed partial class EndToEndChoice(string? selection, bool isSimulated
         if (_names.Contains(test.EndToEndName)) return null;
 
         // Only scenarios can run on simulated nodes. They are identified by their Promise trait.
-        if (isSimulated && test.Values("Promise") is []) return "it needs real nodes";
+        if (isSimulated && test.TraitValues("Promise") is []) return "it needs real nodes";
 
         var needsTestImages = TestImageOnlyPrefixes.Any(prefix => test.EndToEndName!.StartsWith(prefix, StringComparison.Ordinal));
         return needsTestImages && !HasTestImages ? "it needs Quorum's test images" : null;

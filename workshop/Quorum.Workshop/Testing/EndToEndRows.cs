@@ -26,7 +26,7 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> log)
     {
         foreach (var test in tests)
         {
-            var description = test.Values("Promise").FirstOrDefault(test.DisplayName);
+            var description = test.TraitValues("Promise").FirstOrDefault(test.DisplayName);
             var skipReason = requested.Contains(test) ? choice.SkipReason(test) : "not chosen";
             _rows.Add(test.EndToEndName!, new(test.EndToEndName!, description, NotRun, 0, skipReason ?? "the run ended before it"));
         }

@@ -31,7 +31,7 @@ internal sealed record TestPart(int Number, int Count)
     }
 
     /// <summary>Returns the tests of this part. The split depends only on names and weights, so it is the same on every machine.</summary>
-    public List<T> Of<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
+    public List<T> SelectFrom<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
     {
         var selected = items.Where(item => IsCiSample && testOf(item).IsOfEveryCommit).ToHashSet();
         var itemsToSplit = items.Except(selected).ToList();

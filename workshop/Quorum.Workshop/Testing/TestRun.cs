@@ -33,7 +33,7 @@ internal sealed class TestRun(string root, string label, Action<string> log)
     public bool Precompiles { get; init; }
 
     /// <summary>Whether the run also includes the previously failed cases from <see cref="FailedBefore"/>.</summary>
-    public bool RepeatsFailures { get; init; }
+    public bool IncludesPastFailures { get; init; }
 
     public Dictionary<string, string> Variables { get; } = new()
     {
@@ -124,7 +124,7 @@ internal sealed class TestRun(string root, string label, Action<string> log)
 
         var cores = Environment.ProcessorCount;
         return Enumerable.Range(1, cores)
-            .Select(core => new Part($"{name}.{core}", program, new TestPart(core, cores).Of(tests, test => test)))
+            .Select(core => new Part($"{name}.{core}", program, new TestPart(core, cores).SelectFrom(tests, test => test)))
             .Where(part => part.Tests.Count > 0);
     }
 

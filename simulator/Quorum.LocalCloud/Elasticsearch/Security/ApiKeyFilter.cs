@@ -4,12 +4,12 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 
 /// <summary>The criteria by which a request selects the API keys to list or invalidate.</summary>
 /// <param name="Ids">Null if the request does not filter by id. The same applies to the key name and the username.</param>
-/// <param name="Owner">True to select only the caller's own keys.</param>
-internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Username, bool Owner)
+/// <param name="OwnKeysOnly">True to select only the caller's own keys.</param>
+internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Username, bool OwnKeysOnly)
 {
     public const string ActionPrefix = "cluster:admin/xpack/security/api_key";
 
-    public bool IsOfAll => Ids is null && Name is null && Username is null && !Owner;
+    public bool SelectsAll => Ids is null && Name is null && Username is null && !OwnKeysOnly;
 
     public static ApiKeyFilter Of(RestCall call) => call.Method == "GET" ? FromQuery(call) : FromBody(call);
 
@@ -20,7 +20,7 @@ internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Usernam
 
         var filter = Of(call);
         var mayManageOwn = caller.May($"{ActionPrefix}/update");
-        if (caller.Key is null) return mayManageOwn && filter.Owner;
+        if (caller.Key is null) return mayManageOwn && filter.OwnKeysOnly;
 
         var selectsOwnKey = filter.Ids is [var only] && only == caller.Key.Id;
         return selectsOwnKey && (mayManageOwn || call.Method == "GET");
@@ -31,11 +31,11 @@ internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Usernam
     {
         if (Username is not null && (Ids is not null || Name is not null))
             throw RestError.Invalid("username or realm name must not be specified when the api key id or api key name is specified");
-        if (Username is not null && Owner)
+        if (Username is not null && OwnKeysOnly)
             throw RestError.Invalid("neither username nor realm-name may be specified when retrieving owned API keys");
         if (Ids is not null && Name is not null) throw RestError.Invalid("only one of [api key id, api key name] can be specified");
 
-        var user = Owner ? caller.Name : Username;
+        var user = OwnKeysOnly ? caller.Name : Username;
         return [.. keys.Where(key => (Ids?.Contains(key.Id) ?? true) && HasName(key) && (user is null || key.Owner == user))];
     }
 

@@ -59,8 +59,8 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     /// </summary>
     private bool HasLegacyMappingPrivilege(string? index)
     {
-        var isOfStream = index is not null && Rest.StreamOf(index) is not null;
-        return !isOfStream && PrivilegesOn(index).Intersect(["create_doc", "create", "index", "write"]).Any();
+        var isBackingIndex = index is not null && Rest.StreamOf(index) is not null;
+        return !isBackingIndex && PrivilegesOn(index).Intersect(["create_doc", "create", "index", "write"]).Any();
     }
 
     private bool RolesGrant(string action, string? index)

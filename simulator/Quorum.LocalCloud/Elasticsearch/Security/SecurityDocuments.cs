@@ -99,7 +99,7 @@ public static class SecurityDocuments
     public static StoredRole? Role(ClusterState? state, string name) =>
         ReservedRoles.All.GetValueOrDefault(name) ?? Find<StoredRole>(state, RoleId(name));
 
-    public static string Text(object document) => JsonSerializer.Serialize(document, Json);
+    public static string Serialize(object document) => JsonSerializer.Serialize(document, Json);
 
     private static StoredUser WithoutPassword(params string[] roles) => new("", "", roles, true);
 

@@ -27,7 +27,7 @@ internal static class ServiceTokens
 
     /// <returns>Null when the cluster has no such token.</returns>
     public static Caller? Authenticate(ClusterState? state, string value) =>
-        !SecurityDocuments.AreUnavailable(state) && state?.Security.Values.Contains(SecurityDocuments.Text(Document(value))) == true
+        !SecurityDocuments.AreUnavailable(state) && state?.Security.Values.Contains(SecurityDocuments.Serialize(Document(value))) == true
             ? new(Account, [], [AccountRole])
             : null;
 

@@ -21,7 +21,7 @@ internal sealed record DocumentCall(string Document, Dictionary<string, List<str
 /// <summary>Runs a shell script on one instance through SSM and waits for its output.</summary>
 /// <param name="onUnreachable">Called when a command does not reach an instance, so that the next command uses another instance.</param>
 internal sealed class RunCommand(
-    IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> instance, Action<string> onUnreachable, IClock clock)
+    IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> findInstance, Action<string> onUnreachable, IClock clock)
 {
     private const int MaxThrottledTries = 5;
     private static readonly Func<int, TimeSpan> ThrottledPause = Wait.ExponentialBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
@@ -68,7 +68,7 @@ internal sealed class RunCommand(
         {
             try
             {
-                var instanceId = await instance(cancellation);
+                var instanceId = await findInstance(cancellation);
                 return (instanceId, await SendAsync(instanceId, call, comment, cancellation));
             }
             catch (Exception e) when ((e as AmazonServiceException ?? e.InnerException) is AmazonServiceException awsError)

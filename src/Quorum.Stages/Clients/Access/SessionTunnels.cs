@@ -246,7 +246,7 @@ internal sealed class SessionTunnels(
             Target = instance,
             DocumentName = TunnelDocument.NameFor(clusterName, host),
             Reason = "quorum",
-            Parameters = new() { [TunnelDocument.Host] = [host] },
+            Parameters = new() { [TunnelDocument.HostParameter] = [host] },
         });
 
         SessionTunnel? tunnel = null;

@@ -16,7 +16,7 @@ internal static class AwsFailures
 
     private static readonly string[] ServerErrorCodes = ["ServerException", "ServiceUnavailable", "InternalFailure", "InternalServerError"];
 
-    private static readonly string[] InvalidRequest = ["Validation", "InvalidParameter", "InvalidInput", "Malformed"];
+    private static readonly string[] InvalidRequestCodes = ["Validation", "InvalidParameter", "InvalidInput", "Malformed"];
 
     /// <summary>
     /// Runs a call and turns its failures into <see cref="TransientPortException"/> or <see cref="RefusedPortException"/>.
@@ -77,7 +77,7 @@ internal static class AwsFailures
     /// <param name="permissions">The IAM actions that the call needs, such as <c>ecs:ListTasks</c>.</param>
     public static string WayOut(Exception classified, string permissions) => classified switch
     {
-        RefusedPortException { InnerException: AmazonServiceException failure } when ContainsAny(failure.ErrorCode, InvalidRequest) =>
+        RefusedPortException { InnerException: AmazonServiceException failure } when ContainsAny(failure.ErrorCode, InvalidRequestCodes) =>
             "AWS rejected the request as invalid: fix what its message describes and run again; the command continues where it stopped",
         RefusedPortException => $"check the role's permissions ({permissions}) and run again: the command continues where it stopped",
         { InnerException: AmazonServiceException failure } when IsThrottling(failure) =>
@@ -104,5 +104,5 @@ internal static class AwsFailures
         || e.ErrorCode is "ServiceNotFoundException" or "ServiceNotActiveException";
 
     private static bool ContainsAny(string? text, string[] phrases) =>
-        text is not null && Array.Exists(phrases, mark => text.Contains(mark, StringComparison.OrdinalIgnoreCase));
+        text is not null && Array.Exists(phrases, phrase => text.Contains(phrase, StringComparison.OrdinalIgnoreCase));
 }

@@ -8,7 +8,7 @@ namespace Quorum.Clients.Aws;
 internal static class CloudWatchCall
 {
     private const string Service = "monitoring";
-    private const string Target = "GraniteServiceVersion20100801";
+    private const string TargetPrefix = "GraniteServiceVersion20100801";
 
     /// <summary>Sends one request. It throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
     public static async Task<JsonNode> SendAsync(
@@ -28,6 +28,6 @@ internal static class CloudWatchCall
         AwsClients aws, string operation, JsonObject request, CancellationToken cancellation)
     {
         using var http = aws.SigningClient(Service);
-        return await JsonCall.PostAsync(http, new("CloudWatch", Target, "1.0"), operation, request, cancellation);
+        return await JsonCall.PostAsync(http, new("CloudWatch", TargetPrefix, "1.0"), operation, request, cancellation);
     }
 }

@@ -5,7 +5,7 @@ using Amazon.Runtime;
 namespace Quorum.Clients.Aws;
 
 /// <param name="Name">The service's name as it appears in error messages.</param>
-internal sealed record JsonService(string Name, string Target, string Protocol);
+internal sealed record JsonService(string Name, string TargetPrefix, string JsonVersion);
 
 /// <summary>Calls AWS's JSON APIs directly, to avoid depending on SDK packages that a NuGet feed may lack.</summary>
 internal static class JsonCall
@@ -15,9 +15,9 @@ internal static class JsonCall
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "")
         {
-            Content = new StringContent(body.ToJsonString(), new MediaTypeHeaderValue($"application/x-amz-json-{service.Protocol}")),
+            Content = new StringContent(body.ToJsonString(), new MediaTypeHeaderValue($"application/x-amz-json-{service.JsonVersion}")),
         };
-        request.Headers.Add("X-Amz-Target", $"{service.Target}.{operation}");
+        request.Headers.Add("X-Amz-Target", $"{service.TargetPrefix}.{operation}");
 
         using var response = await http.SendAsync(request, cancellation);
         var text = await response.Content.ReadAsStringAsync(cancellation);

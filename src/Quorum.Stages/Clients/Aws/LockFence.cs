@@ -20,7 +20,7 @@ internal sealed class LockFence(CallPermit getLockCheck) : PipelineHandler
     /// Holds the function that verifies that this run still has the cluster's lock. The AWS SDK's HTTP client reads it from here, so that
     /// it can call the function at the last moment before it sends a request.
     /// </summary>
-    private static readonly AsyncLocal<Action?> Check = new();
+    private static readonly AsyncLocal<Action?> CurrentLockCheck = new();
 
     /// <summary>
     /// Adds the lock check to a client. The client's configuration must also use
@@ -32,7 +32,7 @@ internal sealed class LockFence(CallPermit getLockCheck) : PipelineHandler
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
         var onlyReads = AwsChanges.OnlyReads(executionContext.RequestContext.OriginalRequest);
-        Check.Value = onlyReads ? null : await getLockCheck();
+        CurrentLockCheck.Value = onlyReads ? null : await getLockCheck();
         return await base.InvokeAsync<T>(executionContext);
     }
 
@@ -43,7 +43,7 @@ internal sealed class LockFence(CallPermit getLockCheck) : PipelineHandler
             $"{base.GetConfigUniqueString(clientConfig)} {HttpTransport.TestOverride is null}";
 
         protected override HttpMessageHandler WrapHandler(HttpMessageHandler innerHandler) =>
-            new CheckingHandler(() => Check.Value) { InnerHandler = HttpTransport.CreateHandler(innerHandler) };
+            new CheckingHandler(() => CurrentLockCheck.Value) { InnerHandler = HttpTransport.CreateHandler(innerHandler) };
     }
 
     /// <summary>Wraps the handler of a non-SDK client so that it checks the lock before each attempt.</summary>

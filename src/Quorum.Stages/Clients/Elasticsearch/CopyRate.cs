@@ -20,8 +20,9 @@ internal static class CopyRate
     public static long? Of(NodeInfo node, ClusterSettings cluster)
     {
         var configured = cluster.ForNode(node).Explicit(Setting);
-        if (configured is not null) return DiskWatermark.Bytes(configured) is >= 1 and var bytes ? (long)bytes : null;
+        if (configured is not null) return DiskWatermark.ParseBytes(configured) is >= 1 and var bytes ? (long)bytes : null;
 
-        return ForBandwidth((long)(BandwidthSettings.Min(name => DiskWatermark.Bytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));
+        return ForBandwidth(
+            (long)(BandwidthSettings.Min(name => DiskWatermark.ParseBytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));
     }
 }

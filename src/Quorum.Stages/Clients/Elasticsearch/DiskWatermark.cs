@@ -26,7 +26,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
         var watermark = settings.Explicit(LowSetting, DefaultText);
         var hasDefaultHeadroom = watermark is null && settings.Defaults.ContainsKey(HeadroomSetting);
         var headroom = settings.Explicit(HeadroomSetting, DefaultHeadroom) ?? (hasDefaultHeadroom ? DefaultHeadroom : null);
-        return Parse(watermark) with { Headroom = headroom is null ? null : Bytes(headroom) };
+        return Parse(watermark) with { Headroom = headroom is null ? null : ParseBytes(headroom) };
     }
 
     /// <param name="text">E.g. <c>85%</c>, <c>0.85</c> or <c>20gb</c>; anything else counts as the default.</param>
@@ -35,7 +35,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
         if (text is null) return Default;
         if (Number(text, "%") is { } percent) return new(percent / 100);
         if (Number(text, "") is { } share and not 0) return share is > 0 and <= 1 ? new(share) : Default;
-        return Default with { FreeBytes = Bytes(text) };
+        return Default with { FreeBytes = ParseBytes(text) };
     }
 
     public bool IsReachedOn(NodeStats node) => node.DiskUsedPercent / 100 >= ShareOn(node);
@@ -47,7 +47,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
         : Math.Max(UsedShare, 1 - ((Headroom ?? total) / total));
 
     /// <summary>Parses a byte size. Returns null for <c>-1</c>, which means no limit.</summary>
-    internal static double? Bytes(string text) =>
+    internal static double? ParseBytes(string text) =>
         Units.Select(unit => (Number(text, unit.Prefix + "b") ?? Number(text, unit.Prefix)) * unit.Bytes).FirstOrDefault(size => size >= 0);
 
     private static double? Number(string text, string unit)

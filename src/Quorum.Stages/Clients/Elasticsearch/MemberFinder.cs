@@ -22,7 +22,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     /// <summary>The most recently found cluster member, or null if none has been found yet.</summary>
     public NodeResponse? Last { get; private set; }
 
-    private int Count => transport.Nodes.Count;
+    private int NodeCount => transport.Nodes.Count;
 
     /// <summary>
     /// Queries the nodes to find one that has joined the cluster. Concurrent callers share the result. A successful result is cached for a
@@ -56,13 +56,13 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
 
         var first = failedNode is null ? Last?.Node ?? 0 : failedNode.Value + 1;
-        List<Task<NodeResponse>> queries = [QueryAsync(first % Count, limit.Token)];
+        List<Task<NodeResponse>> queries = [QueryAsync(first % NodeCount, limit.Token)];
         await Task.WhenAny(queries[0], Task.Delay(headStart, clock.Timers(), limit.Token));
 
         if (!IsSettled())
         {
-            var others = Enumerable.Range(first + 1, Count - 1);
-            queries.AddRange(others.Select(node => QueryAsync(node % Count, limit.Token)));
+            var others = Enumerable.Range(first + 1, NodeCount - 1);
+            queries.AddRange(others.Select(node => QueryAsync(node % NodeCount, limit.Token)));
         }
 
         try
@@ -93,7 +93,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         NodeSurvey SurveySoFar()
         {
             var responses = queries.Where(each => each.IsCompletedSuccessfully).Select(each => each.Result);
-            return new(Count, [.. responses]);
+            return new(NodeCount, [.. responses]);
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         var refusing = survey.Responses.Where(response => response.RefusesLogin).ToList();
         return new(
             call, transport.Nodes[refusing[0].Node], HttpStatusCode.Unauthorized, "security_exception",
-            $"unable to authenticate on {refusing.Count} of {Count} nodes");
+            $"unable to authenticate on {refusing.Count} of {NodeCount} nodes");
     }
 
     /// <summary>Caches the nodes' responses if requests use SSM RunCommand, where querying the nodes again takes a second or two.</summary>
@@ -123,7 +123,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         var address = transport.Nodes[node];
         try
         {
-            var call = new ElasticsearchCall(HttpMethod.Get, LocalStatePath, MayRepeat: Count == 1);
+            var call = new ElasticsearchCall(HttpMethod.Get, LocalStatePath, MayRepeat: NodeCount == 1);
             var response = await transport.Only(address).SendAsync(call, limit);
 
             var view = JsonSerializer.Deserialize<WireView>(response.Bytes, ElasticsearchClient.Format);

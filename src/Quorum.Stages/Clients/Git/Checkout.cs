@@ -94,7 +94,7 @@ internal sealed class Checkout(string root)
 
     /// <summary>Returns the commits in HEAD's history that changed the cluster's files, newest first.</summary>
     /// <param name="after">Excludes this commit and its ancestors. Null excludes nothing.</param>
-    public string[] Changes(string? after, int max = MaxCommitsToSearch)
+    public string[] CommitsWithChanges(string? after, int max = MaxCommitsToSearch)
     {
         // Without --simplify-merges, each merge of an unrelated branch counts if the branch began before a change of these files.
         var range = after is null ? "HEAD" : $"{after}..HEAD";
@@ -115,7 +115,7 @@ internal sealed class Checkout(string root)
     public string EditsHash()
     {
         var untracked = Paths(["ls-files", "-z", "--others", "--exclude-standard", "--", .. DeployedFolders]);
-        var paths = ChangedBetween("HEAD").Union(untracked).Order(StringComparer.Ordinal).ToList();
+        var paths = PathsChangedBetween("HEAD").Union(untracked).Order(StringComparer.Ordinal).ToList();
         var existingPaths = paths.Where(path => File.Exists(Path.Combine(root, path)));
         var blobs = existingPaths.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["hash-object", "--", .. chunk])));
         return ShortHash.Of(paths.Concat(blobs));
@@ -124,8 +124,8 @@ internal sealed class Checkout(string root)
     /// <summary>Returns a hash of the changes between two commits, which can be compared with the hash of uncommitted edits.</summary>
     public string EditsHashBetween(string from, string to)
     {
-        var paths = ChangedBetween(from, to).Order(StringComparer.Ordinal).ToList();
-        var existingPaths = ChangedBetween("--diff-filter=d", from, to).Order(StringComparer.Ordinal).Select(path => $"{to}:./{path}");
+        var paths = PathsChangedBetween(from, to).Order(StringComparer.Ordinal).ToList();
+        var existingPaths = PathsChangedBetween("--diff-filter=d", from, to).Order(StringComparer.Ordinal).Select(path => $"{to}:./{path}");
         var blobs = existingPaths.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["rev-parse", .. chunk])));
         return ShortHash.Of(paths.Concat(blobs));
     }
@@ -141,7 +141,7 @@ internal sealed class Checkout(string root)
     private static long? Number(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private string[] ChangedBetween(params string[] commits) =>
+    private string[] PathsChangedBetween(params string[] commits) =>
         Paths(["--no-optional-locks", "diff", "-z", "--name-only", "--no-renames", "--relative", .. commits, "--", .. DeployedFolders]);
 
     private string[] Paths(string[] arguments) => GitProgram.Records(root, arguments);

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Git;
 
-internal enum MissingKind { Submodule, Sparse, LfsPointer, Conflict, LinkAsFile, BrokenLink, OutsideLink, OtherCase }
+internal enum MissingKind { Submodule, Sparse, LfsPointer, Conflict, LinkAsFile, BrokenLink, OutsideLink, WrongLetterCase }
 
 /// <summary>A file or folder whose real content is not available.</summary>
 /// <param name="Path">The full path.</param>

@@ -67,7 +67,7 @@ internal static class WorkingTree
         if (siblings.Contains(path)) return [];
 
         var misspelt = siblings.Where(sibling => sibling.Equals(path, StringComparison.OrdinalIgnoreCase));
-        return misspelt.Select(sibling => new MissingContent(sibling, MissingKind.OtherCase));
+        return misspelt.Select(sibling => new MissingContent(sibling, MissingKind.WrongLetterCase));
     }
 
     private static bool IsLink(string path) => new FileInfo(path).LinkTarget is not null;

@@ -8,7 +8,7 @@ namespace Quorum.Clients.Local;
 internal sealed class LocalCloudFolder(QuorumSettings settings)
 {
     private const string ProcFolder = "/proc";
-    private const string Mounts = "/proc/self/mounts";
+    private const string MountsFile = "/proc/self/mounts";
 
     /// <summary>
     /// Returns true if a running embedded AWS has locked the state folder. This works even if the user has moved the checkout.
@@ -102,10 +102,10 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
 
     private List<string> MountPoints()
     {
-        if (!File.Exists(Mounts)) return [];
+        if (!File.Exists(MountsFile)) return [];
 
         var pathPrefix = Path.GetFullPath(settings.LocalFolder).TrimEnd('/') + "/";
-        var points = File.ReadLines(Mounts)
+        var points = File.ReadLines(MountsFile)
             .Select(line => line.Split(' ')[1].Replace("\\040", " ", StringComparison.Ordinal));
         return [.. points.Where(point => point.StartsWith(pathPrefix, StringComparison.Ordinal))];
     }

@@ -7,7 +7,7 @@ namespace Quorum.Clients.Local;
 internal static class Processes
 {
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
-    private const string Namespace = "/proc/self/ns/pid";
+    private const string PidNamespaceLink = "/proc/self/ns/pid";
 
     /// <summary>
     /// The machine name, boot id and PID namespace of this process. A recorded process id can be checked only if all three match. On
@@ -35,7 +35,7 @@ internal static class Processes
 
     private static string ReadHostIdentity()
     {
-        var pidNamespace = File.Exists(BootIdFile) ? new FileInfo(Namespace).LinkTarget : null;
+        var pidNamespace = File.Exists(BootIdFile) ? new FileInfo(PidNamespaceLink).LinkTarget : null;
         if (pidNamespace is null) return $"{Environment.MachineName} {Guid.NewGuid()}";
 
         var boot = File.ReadAllText(BootIdFile).Trim();

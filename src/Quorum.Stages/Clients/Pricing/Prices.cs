@@ -5,13 +5,13 @@ using Quorum.Settings;
 namespace Quorum.Clients.Pricing;
 
 /// <summary>The monthly prices of products. They come either all from the AWS Price List or all from Quorum's built-in table.</summary>
-/// <param name="Of">Returns a product's price, or null when it is not known.</param>
+/// <param name="PriceOf">Returns a product's price, or null when it is not known.</param>
 /// <param name="Region">The region that the prices apply to. For built-in prices, it may differ from the cluster's region.</param>
 /// <param name="Source">A description of the source and date of the prices, for display.</param>
-internal sealed record Prices(Func<Product, decimal?> Of, string Region, string Source)
+internal sealed record Prices(Func<Product, decimal?> PriceOf, string Region, string Source)
 {
     public static readonly Prices BuiltIn = new(
-        product => product.ToMonthlyPrice(product.TablePrice),
+        product => product.ToMonthlyPrice(product.BuiltInPrice),
         Product.BuiltInPriceRegion,
         $"Quorum's built-in table for {Product.BuiltInPriceRegion} as of {Product.BuiltInPriceDate}");
 

@@ -8,12 +8,12 @@ namespace Quorum.Clients.Pricing;
 /// </summary>
 /// <param name="UsageType">The usage type without a region prefix. It distinguishes products that match the same filters.</param>
 /// <param name="Filters">Pairs of <c>field=value</c>, joined by semicolons.</param>
-/// <param name="TablePrice">The built-in price per hour or per month, depending on <paramref name="IsHourly"/>.
+/// <param name="BuiltInPrice">The built-in price per hour or per month, depending on <paramref name="IsHourly"/>.
 /// Null if there is no built-in
 /// price.</param>
 /// <param name="IsGlobal">True when the product belongs to no region.</param>
 internal sealed record Product(
-    string Service, string UsageType, string Filters, decimal? TablePrice, bool IsHourly = false, bool IsGlobal = false)
+    string Service, string UsageType, string Filters, decimal? BuiltInPrice, bool IsHourly = false, bool IsGlobal = false)
 {
     public const string BuiltInPriceRegion = "us-east-1";
     public const string BuiltInPriceDate = "2026-07-20";
@@ -38,7 +38,7 @@ internal sealed record Product(
         ApplicationBalancer = new(
             "AWSELB", "LoadBalancerUsage", "productFamily=Load Balancer-Application", 0.0225m, IsHourly: true),
         Endpoint = new(Vpc, "VpcEndpoint-Hours", "productFamily=VpcEndpoint", 0.01m, IsHourly: true),
-        Key = new("awskms", "KMS-Keys", "productFamily=Encryption Key", 1m),
+        KmsKey = new("awskms", "KMS-Keys", "productFamily=Encryption Key", 1m),
         HostedZone = new("AmazonRoute53", "HostedZone", "productFamily=DNS Zone", 0.5m, IsGlobal: true),
         Alarm = new(CloudWatch, "CW:AlarmMonitorUsage", "productFamily=Alarm", 0.1m),
         Metric = new(CloudWatch, "CW:MetricMonitorUsage", "productFamily=Metric", 0.3m),

@@ -63,11 +63,11 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
 
         // If the deployed commit was on the main branch and this clone lacks it, assume that the user can fetch it. Do not assume so in a
         // CI job with a full clone, which has already fetched everything.
-        var isUnfetched = source.Base is null && _checkout.TimeOf(source.Id) is null;
+        var isUnfetched = source.MergeBase is null && _checkout.TimeOf(source.Id) is null;
         if (isUnfetched && (_checkout.IsShallow() || !main.IsWorkflowsCheckout)) return source.Id;
 
-        return _checkout.Changes(_checkout.MergeBaseWith(source.Base))
-            .FirstOrDefault(commit => _checkout.FilesHashOf(commit) == source.Files);
+        return _checkout.CommitsWithChanges(_checkout.MergeBaseWith(source.MergeBase))
+            .FirstOrDefault(commit => _checkout.FilesHashOf(commit) == source.FilesHash);
     }
 
     /// <summary>
@@ -76,10 +76,11 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// </summary>
     private string? FindCommitWithEdits(DeployedCommit source)
     {
-        if (source.EditedIn is null || (IsFromThisCheckout(source) && _checkout.IsDirty())) return FindFetchableCommit(source);
-        if (source.Edits is null) return null;
+        if (source.EditedCheckoutId is null || (IsFromThisCheckout(source) && _checkout.IsDirty())) return FindFetchableCommit(source);
+        if (source.EditsHash is null) return null;
 
-        return _checkout.Changes(after: source.Id).FirstOrDefault(commit => _checkout.EditsHashBetween(source.Id, commit) == source.Edits);
+        return _checkout.CommitsWithChanges(after: source.Id)
+            .FirstOrDefault(commit => _checkout.EditsHashBetween(source.Id, commit) == source.EditsHash);
     }
 
     private bool IsFromThisCheckout(DeployedCommit source) => source.Id == CurrentCommit && source.IsReproducibleIn(root);
@@ -92,7 +93,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     {
         if (basePart.Commit is not { } baseCommit || other?.Commit is not { } otherCommit || HaveSameSource(basePart, other)) return false;
 
-        return otherCommit.EditedIn is not null || !_checkout.HasChangesOf(baseCommit.Id, otherCommit.Id, folder);
+        return otherCommit.EditedCheckoutId is not null || !_checkout.HasChangesOf(baseCommit.Id, otherCommit.Id, folder);
     }
 
     /// <summary>
@@ -103,7 +104,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         deployed.Nodes is { } nodes && HaveSameSource(basePart, nodes) ? nodes.OnStack : null;
 
     private static bool HaveSameSource(DeployedPart one, DeployedPart other) =>
-        (one.Commit?.Id, one.Commit?.EditedIn, one.Commit?.Edits) == (other.Commit?.Id, other.Commit?.EditedIn, other.Commit?.Edits);
+        (one.Commit?.Id, one.Commit?.EditedCheckoutId, one.Commit?.EditsHash)
+        == (other.Commit?.Id, other.Commit?.EditedCheckoutId, other.Commit?.EditsHash);
 
     /// <summary>
     /// Returns the Quorum release that deployed a part of the cluster, such as its nodes. Returns null if that release was older than

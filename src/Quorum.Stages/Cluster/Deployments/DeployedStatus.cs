@@ -20,7 +20,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
     public DeployedCheckout? RepairCheckout { get; private init; }
 
     /// <inheritdoc cref="Deployed.ActiveRollbackMessage"/>
-    public string? Rollback { get; private init; }
+    public string? RollbackMessage { get; private init; }
 
     /// <returns>Null if SSM records neither a deployed commit nor a rollback, or if SSM cannot be read.</returns>
     public static async Task<DeployedStatus?> ReadAsync(StageContext context, CancellationToken cancellation)
@@ -42,12 +42,12 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         var stackCommit = deployed.Stack?.Commit;
         var rollback = deployed.ActiveRollbackMessage;
         if ((unfinished ?? deployed.Nodes?.Commit ?? stackCommit) is not { } nodesCommit)
-            return rollback is null ? null : new(null, rollback) { Rollback = rollback };
+            return rollback is null ? null : new(null, rollback) { RollbackMessage = rollback };
 
         var checkout = new Checkout(root);
         List<string> phrases = [Checkout.ShortId(nodesCommit.Id)];
         if (unfinished is not null) phrases[0] += ", only partly deployed";
-        else if (nodesCommit.EditedIn is not null) phrases[0] += ", with uncommitted edits or command-line options";
+        else if (nodesCommit.EditedCheckoutId is not null) phrases[0] += ", with uncommitted edits or command-line options";
 
         // Choose the commit to suggest if a repair needs a deployment. Rollback reverts the nodes but not cluster/, so after a rollback
         // choose the commit of cluster/: the nodes' older commit would revert that folder too. Deploy still leaves the rolled-back change
@@ -70,7 +70,11 @@ internal sealed record DeployedStatus(string? Commit, string Text)
             : [fetchableCommit is null
                 ? "no branch has that commit"
                 : $"it was squashed or rebased into commit {Checkout.ShortId(fetchableCommit)}"];
-        return new(nodesCommit.Id, string.Join("; ", phrases.Concat(distances))) { RepairCheckout = repairCheckout, Rollback = rollback };
+        return new(nodesCommit.Id, string.Join("; ", phrases.Concat(distances)))
+        {
+            RepairCheckout = repairCheckout,
+            RollbackMessage = rollback
+        };
     }
 
     /// <summary>Names what is in effect although the nodes' commit lacks it, as after a rollback or a failed roll.</summary>

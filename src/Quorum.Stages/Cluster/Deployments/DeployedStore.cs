@@ -71,7 +71,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     public async Task RecordAsync(Func<HistoryEntry, HistoryEntry> update, CancellationToken cancellation)
     {
         var stored = await ReadStoredAsync(cancellation);
-        var openEntry = Entry is { Result: null } ? Entry : new(At: clock.Now, By: Actor) { Id = stored.Writes + 1 };
+        var openEntry = Entry is { Result: null } ? Entry : new(At: clock.Now, By: Actor) { Id = stored.WriteCount + 1 };
         var entry = update(openEntry);
         if (!entry.IsListed && NeedsANumber(entry, stored.Record.History)) entry = WithNumber(entry, stored);
 

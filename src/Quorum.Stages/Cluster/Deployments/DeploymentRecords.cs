@@ -6,7 +6,7 @@ namespace Quorum.Cluster.Deployments;
 
 /// <summary>The list of deployments as it was read, with what the next write needs to know.</summary>
 /// <param name="Commit">The value of the SSM parameter <c>roll/deployed-commit</c>.</param>
-internal sealed record StoredRecords(DeploymentRecord Record, LegacyRecord Legacy, string? Commit, int Writes)
+internal sealed record StoredRecords(DeploymentRecord Record, LegacyRecord Legacy, string? Commit, int WriteCount)
 {
     public int NextNumber => (Legacy.History?.Last ?? 0) + 1;
 }
@@ -41,7 +41,7 @@ internal sealed class DeploymentRecords(RecordStore records)
     /// <param name="commit">The last deployed commit, which is all that releases before 1.3.0 read.</param>
     public async Task WriteAsync(StoredRecords current, DeploymentRecord next, string? commit, CancellationToken cancellation)
     {
-        var pointer = await _history.WriteAsync(StoredHistory.Of(next, current.Writes + 1), current.Legacy.History, cancellation);
+        var pointer = await _history.WriteAsync(StoredHistory.Of(next, current.WriteCount + 1), current.Legacy.History, cancellation);
         var legacy = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = current.Legacy.Mirrored };
         var isNewCommit = commit is not null && commit != current.Commit;
         if (isNewCommit) legacy = legacy with { Mirrored = [ShortHash.Of(current.Commit ?? ""), ShortHash.Of(commit!)] };

@@ -65,7 +65,7 @@ internal sealed record HistoryEntry(int Number = 0, DateTimeOffset At = default,
         var commit = DeployedCommit.Parse(From) switch
         {
             null => "no commit",
-            { EditedIn: null } clean => $"{clean.Commit}",
+            { EditedCheckoutId: null } clean => $"{clean.Commit}",
             var edited => $"{edited.Commit} with uncommitted changes",
         };
         return $"{Number,-4} {Durations.Day(At)}  {Words.OneLine(By)}  {commit}  {Result ?? "not finished"}";

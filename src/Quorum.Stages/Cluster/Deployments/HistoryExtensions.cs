@@ -48,7 +48,8 @@ internal static class HistoryExtensions
 
             invocation.Deployed = (await DeployedStatus.ReadAsync(context, cancellation))?.RepairCheckout;
 
-            bool IsCheckedOut(DeployedCommit commit) => commit.EditedIn is null && (commit.Id == head || checkout.HeadContains(commit.Id));
+            bool IsCheckedOut(DeployedCommit commit) =>
+                commit.EditedCheckoutId is null && (commit.Id == head || checkout.HeadContains(commit.Id));
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
     public string Name =>
         field ??= name == DefaultName && !_checkout.HasBranch(DefaultName) && DefaultBranch() == LegacyName ? LegacyName : name;
 
-    public bool IsCheckedOut => IsWorkflowsCheckout && IsMain(WorkflowBranch);
+    public bool IsJobOnMain => IsWorkflowsCheckout && IsMain(WorkflowBranch);
 
     /// <summary>The commit that GitHub reports for a job.</summary>
     public string? JobCommit => getVariable("GITHUB_SHA");
@@ -35,7 +35,7 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
         get
         {
             var mayBeWrong = IsWorkflowsCheckout
-                ? !IsCheckedOut && !IsPullRequestToMain
+                ? !IsJobOnMain && !IsPullRequestToMain
                 : !_checkout.HasBranch(Name) && _checkout.Head() is not null;
             return mayBeWrong ? $"if your main branch is not named {Name}, set gitHubBranch in the profile's InfraOptions" : null;
         }

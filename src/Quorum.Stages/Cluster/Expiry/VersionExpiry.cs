@@ -11,7 +11,7 @@ internal static class VersionExpiry
     /// Warnings begin in the last quarter of the support period. For a major version's final minor release, that is roughly when Elastic
     /// stops publishing fixes.
     /// </summary>
-    private const int WarningDivisor = 4;
+    private const int WarningWindowDivisor = 4;
 
     /// <returns>Null if Elastic has not announced an end-of-support date.</returns>
     public static ExpiringItem? Of(ElasticsearchVersion running, KnownVersions known)
@@ -21,7 +21,7 @@ internal static class VersionExpiry
         Remedy upgrade = $"upgrade to {running.Major + 1}.x, see {Advice.Docs("upgrading")}";
         return new("version", $"Elastic's support of Elasticsearch {running}", end, upgrade)
         {
-            DueFrom = ExpiringItem.WarningStart(WarningDivisor, begin, end),
+            DueFrom = ExpiringItem.WarningStart(WarningWindowDivisor, begin, end),
             Verb = ("ends", "ended"),
         };
     }

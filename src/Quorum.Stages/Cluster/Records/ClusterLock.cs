@@ -16,14 +16,14 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         $"{OwnerName} on {Environment.MachineName} (process {Environment.ProcessId})", $"{Guid.NewGuid():n}");
 
     private readonly CancellationTokenSource _lockLost = new();
-    private (RollLock Lock, TaskCompletionSource End, Task Heartbeats) _heldLock;
+    private (RollLock Lock, TaskCompletionSource ReleaseSignal, Task Heartbeats) _heldLock;
     private int _holdCount;
 
     /// <summary>
     /// Lets a roll use the cluster lock that the current command already holds. With this identity, the roll only checks that the lock is
     /// still held, and leaves acquiring and releasing it to the command.
     /// </summary>
-    public LockOwner SharedLock
+    public LockOwner BorrowingOwner
     {
         get
         {
@@ -34,7 +34,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     }
 
     /// <summary>A token that is cancelled if this run misses its heartbeats and another run takes over the lock.</summary>
-    public CancellationToken Lost => _lockLost.Token;
+    public CancellationToken LockLostToken => _lockLost.Token;
 
     public bool IsHeld => _holdCount > 0;
 
@@ -83,7 +83,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         if (_holdCount > 0) return;
 
         context.Aws.GetLockCheck = null;
-        _heldLock.End.SetResult();
+        _heldLock.ReleaseSignal.SetResult();
         await _heldLock.Heartbeats;
         await _heldLock.Lock.ReleaseAsync();
     }
@@ -103,16 +103,16 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         var releaseSignal = new TaskCompletionSource();
         _heldLock = (rollLock, releaseSignal, rollLock.KeepDuringAsync(releaseSignal.Task));
         context.Aws.GetLockCheck = GetLeaseCheckAsync;
-        await AwaitHandoverAsync(rollLock.FormerHolderEnded);
+        await AwaitHandoverAsync(rollLock.FormerHolderEndedAt);
 
         // Discard cached values, because the previous lock holder may have changed anything.
         context.Facts.Discard();
     }
 
-    private async Task AwaitHandoverAsync(DateTimeOffset? formerHolderEnded)
+    private async Task AwaitHandoverAsync(DateTimeOffset? formerHolderEndedAt)
     {
         var mayBeStale = !context.Settings.OnThisMachine || LocalMachine.Current.HasStaleReads;
-        var isRecent = context.PlainClock.Now - formerHolderEnded < HandoverDelay;
+        var isRecent = context.PlainClock.Now - formerHolderEndedAt < HandoverDelay;
         if (!mayBeStale || !isRecent) return;
 
         context.Say($"The previous run has just ended. Waiting {Durations.Text(HandoverDelay)}, so that SSM shows its last changes.");

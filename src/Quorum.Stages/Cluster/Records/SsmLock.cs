@@ -57,8 +57,8 @@ internal sealed class SsmLock(RecordStore records)
             if (writtenVersion != version + 1) continue;
 
             // A holder that did not release the lock may have worked on after its last heartbeat.
-            var formerHolderEnded = current.Token == ReleasedValue.Token ? writtenAt : next.Heartbeat;
-            return new(true, next.Name, next.Heartbeat) { FormerHolderEnded = formerHolderEnded };
+            var formerHolderEndedAt = current.Token == ReleasedValue.Token ? writtenAt : next.Heartbeat;
+            return new(true, next.Name, next.Heartbeat) { FormerHolderEnded = formerHolderEndedAt };
         }
         throw new TransientPortException(
             $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: "

@@ -9,7 +9,7 @@ namespace Quorum.Cluster.Security;
 /// </summary>
 internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
 {
-    private string Record => names.Path + RecordName.KeystoreRemovals;
+    private string ListParameter => names.Path + RecordName.KeystoreRemovals;
 
     /// <summary>Returns the versions of the parameters under a path, except parameters that are marked as removed.</summary>
     public async Task<Dictionary<string, long>> RemainingVersionsAsync(string path, CancellationToken cancellation)
@@ -58,7 +58,7 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     /// </summary>
     private async Task<List<string>> ReadAsync(CancellationToken cancellation)
     {
-        var text = await store.ReadAsync(Record, cancellation) ?? "";
+        var text = await store.ReadAsync(ListParameter, cancellation) ?? "";
         return [.. text.Split(' ').Where(IsTeamSecureSetting)];
 
         static bool IsTeamSecureSetting(string entry)
@@ -73,5 +73,5 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     /// parameter cannot be created again for 30 seconds.
     /// </summary>
     private async Task WriteAsync(List<string> entries, CancellationToken cancellation) =>
-        await store.WriteAsync(Record, string.Join(' ', entries.DefaultIfEmpty("none")), overwrite: true, cancellation);
+        await store.WriteAsync(ListParameter, string.Join(' ', entries.DefaultIfEmpty("none")), overwrite: true, cancellation);
 }

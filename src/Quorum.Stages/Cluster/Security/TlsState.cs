@@ -34,7 +34,7 @@ public enum RotationStep
 public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null, string? Https = null)
 {
     /// <summary>The suffix of <see cref="TrustLabel"/> after a rotation has removed the previous CA.</summary>
-    internal const string WithoutPreviousCa = "-without-former-ca";
+    internal const string PreviousCaRemovedSuffix = "-without-former-ca";
 
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
@@ -76,7 +76,8 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     /// A value in each task definition that changes whenever a trusted CA is added or removed. The change makes the next roll restart the
     /// nodes, so that they load the new list of CAs.
     /// </summary>
-    internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutPreviousCa}" : $"{Trust}";
+    internal string TrustLabel =>
+        Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{PreviousCaRemovedSuffix}" : $"{Trust}";
 
     /// <exception cref="StageException">The parameter cannot be read.</exception>
     public static TlsState Parse(string text) => Parse(text, SecretNames.PathPlaceholder);

@@ -65,7 +65,7 @@ internal sealed class ClusterReader(
             [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
             [nodeCount, health.NumberOfNodes, layout.NumberOfNodes])
         {
-            IsTableConfirmed = tableNode == reachedMaster,
+            IsShardTableConfirmed = tableNode == reachedMaster,
         };
         if (responses.Disagreement is { } why) return ClusterSnapshot.Unreachable(at, why, goal.Slots.Length);
 
@@ -144,7 +144,7 @@ internal sealed class ClusterReader(
         {
             // A slot's node may have been replaced by a node with a new id. If the voting configuration still lists the old id, count that
             // id as an absent voter.
-            if (!slotOfId.TryGetValue(id, out var slot) || (slot >= 0 && views[slot] is { } now && now.Id != id)) absent++;
+            if (!slotOfId.TryGetValue(id, out var slot) || (slot >= 0 && views[slot] is { } currentNode && currentNode.Id != id)) absent++;
             else if (slot >= 0) voters |= SlotSet.Of(slot);
             else foreign++;
         }

@@ -17,7 +17,8 @@ namespace Quorum.Cluster.Slots;
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
     private const int SigtermExitCode = 143;
-    private const string Requirements = "met all of its requirements.", NoInstanceReason = "the slot has no ACTIVE ECS container instance";
+    private const string RequirementsPhrase = "met all of its requirements.",
+        NoInstanceReason = "the slot has no ACTIVE ECS container instance";
 
     /// <summary>The time allowed for a task's last lines to reach CloudWatch Logs after ECS reports that the task has stopped.</summary>
     private static readonly TimeSpan LogDeliveryTime = TimeSpan.FromSeconds(15);
@@ -61,7 +62,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var time = last.CreatedAt.Value.ToUniversalTime();
         if (time < view.DeploymentStarted || time < view.LastFailure?.StoppedAt) return null;
 
-        var afterRequirements = last.Message.Split(Requirements)[^1];
+        var afterRequirements = last.Message.Split(RequirementsPhrase)[^1];
         return afterRequirements.Split("For more information")[0].Trim(' ', '.');
     }
 

@@ -27,7 +27,7 @@ internal sealed class Revision(TaskDefinition definition)
     /// <summary>The ARN of the parameter with the node's certificate. It is null without TLS.</summary>
     public string? CertificateArn => Container.Secrets?.Find(secret => secret.Name == TaskSecrets.CertificateVariable)?.ValueFrom;
 
-    public string? Renewal => Container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.RenewalLabel);
+    public string? RenewalLabel => Container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.RenewalLabel);
 
     private ContainerDefinition Container => TaskDefinitionSpec.ContainerOf(definition)!;
 

@@ -40,18 +40,18 @@ internal sealed class RollSite(
 
     /// <param name="version">Of Elasticsearch, in the image.</param>
     /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
-    /// <param name="renewal">For a plan: the renewal of the certificates that the deployment would note first.</param>
+    /// <param name="renewalLabel">For a plan: the renewal of the certificates that the deployment would note first.</param>
     /// <param name="instanceTypes">
     /// The instance type that a slot's task is made for. Without one, it fits the present and the next type.
     /// </param>
     public Task<Goal> GoalAsync(
-        PushedImage image, string version, bool register, CancellationToken cancellation, string? renewal = null,
+        PushedImage image, string version, bool register, CancellationToken cancellation, string? renewalLabel = null,
         IReadOnlyDictionary<string, string>? instanceTypes = null) => AwsFailures.Explain(
         "The task definitions could not be registered", "ecs:*TaskDefinition, ssm:*Parameter, iam:PassRole", async () =>
     {
         if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
         var tls = await Store.ReadTlsAsync(cancellation);
-        if (tls is not null && renewal is not null) tls = tls with { Renewal = renewal };
+        if (tls is not null && renewalLabel is not null) tls = tls with { Renewal = renewalLabel };
         var parsed = ElasticsearchVersion.Parse(version);
         var keystore = await KeystoreAsync(parsed, cancellation);
         var spec = new TaskDefinitionSpec(
@@ -103,14 +103,14 @@ internal sealed class RollSite(
         }));
 
     /// <summary>Slot → a revision that names the present certificates, and is like that of its service in all else.</summary>
-    /// <param name="renewal">Labels the revisions. Renewed certificates keep their names, so only a new label restarts a slot.</param>
+    /// <param name="renewalLabel">Labels the revisions. Renewed certificates keep their names, so only a new label restarts a slot.</param>
     public Task<Dictionary<string, string>> WithPresentCertificatesAsync(
-        TlsState tls, CancellationToken cancellation, string? renewal = null) =>
+        TlsState tls, CancellationToken cancellation, string? renewalLabel = null) =>
         AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
     {
         var revisions = new Dictionary<string, string>();
         foreach (var (slot, revision) in await CurrentRevisionsAsync(cancellation))
-            revisions[slot] = await _definitions.WithCertificatesAsync(revision, new(infra, tls), slot, renewal, cancellation);
+            revisions[slot] = await _definitions.WithCertificatesAsync(revision, new(infra, tls), slot, renewalLabel, cancellation);
 
         return revisions;
     });

@@ -58,7 +58,7 @@ public sealed class ShardTable
         var indices = layout.Indices.ToDictionary(index => index.Name, index => (
             Filter: AllocationFilter.Of(index.All.Select(setting => $"{setting.Key}={setting.Value}")),
             Tiers: TiersOf(index),
-            Most: ParseLimit(index[$"index.{ShardLimitSetting}"])));
+            ShardLimit: ParseLimit(index[$"index.{ShardLimitSetting}"])));
         return
         [
             .. from shard in Of(goal, layout.Copies, layout.InSync, layout.Indices)
@@ -66,7 +66,7 @@ public sealed class ShardTable
                select shard with
                {
                    Filter = index.Filter,
-                   MostPerNode = index.Most,
+                   MostPerNode = index.ShardLimit,
                    Tiers = index.Tiers.IsDefault ? [] : index.Tiers,
                    AwaitsItsData = layout.ShardsAwaitingData.Contains((shard.Index, shard.Number)),
                    Failure = Failure(goal, [.. failed[(shard.Index, shard.Number)]]),

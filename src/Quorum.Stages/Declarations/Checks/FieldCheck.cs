@@ -59,7 +59,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
     /// <summary>Returns whether an unknown field may have been added by an Elasticsearch version that is newer than Quorum knows.</summary>
     private bool MayBeFromNewerVersion(string name, IEnumerable<string> known)
     {
-        var newest = ChangeableSettings.Newest;
+        var newest = ChangeableSettings.NewestVersion;
         var isNewer = new Version(version.Major, version.Minor) > new Version(newest.Major, newest.Minor);
         return isNewer && new Vocabulary([.. known]).Suggest(name) is null;
     }

@@ -9,7 +9,7 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
 {
     private static readonly string[] Filters = ["include", "exclude", "require"];
 
-    private static readonly Dictionary<string, string> Options = new()
+    private static readonly Dictionary<string, string> FieldSpecByAction = new()
     {
         ["allocate"] = "number_of_replicas:natural total_shards_per_node:limit include{} exclude{} require{}",
         ["delete"] = "delete_searchable_snapshot:flag",
@@ -37,7 +37,7 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
         // A priority of null is valid: it removes the index's priority.
         var removesPriority = action == "set_priority" && options.Count == 1 && options.ContainsKey("priority")
             && options["priority"] is null;
-        if (removesPriority || !Options.TryGetValue(action, out var fieldSpec)) return;
+        if (removesPriority || !FieldSpecByAction.TryGetValue(action, out var fieldSpec)) return;
         if (!fields.Check(options, $"the action {action}", fieldSpec)) return;
 
         var problem = action switch

@@ -20,7 +20,7 @@ internal static class PrivilegeCheck
     /// </summary>
     public static IEnumerable<(Problem Problem, bool IsCertain)> Problems(Definition role)
     {
-        var version = role.Version ?? ChangeableSettings.Newest;
+        var version = role.Version ?? ChangeableSettings.NewestVersion;
         var known = KnownPrivileges.For(version);
         var isVersionKnown = version <= known.List.Version;
 

@@ -117,7 +117,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 
     private Account WithOwnPassword(Account account, JsonNode body)
     {
-        if (account.Target != nameof(Account.Reader))
+        if (account.BuildTarget != nameof(Account.Reader))
             file.Refuse(
                 body,
                 "own_password is only for a person, but this user is for a program (it has the field application, append or monitoring)",

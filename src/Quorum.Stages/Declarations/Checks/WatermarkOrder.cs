@@ -9,7 +9,7 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
 {
     public const string Prefix = "cluster.routing.allocation.disk.watermark.";
 
-    private const string Headroom = ".max_headroom";
+    private const string HeadroomSuffix = ".max_headroom";
 
     private static readonly (string Name, string Default, string Headroom)[] Watermarks =
         [("low", "85%", "200gb"), ("high", "90%", "150gb"), ("flood_stage", "95%", "100gb")];
@@ -29,7 +29,7 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
             if (!AreDescending(values.ConvertAll(EsValue.Bytes)))
                 return new(problemText, "use sizes that decrease from low to flood_stage, because a size means free space");
 
-            var hasHeadroom = Watermarks.Any(mark => SettingValue(mark.Name + Headroom) is not null);
+            var hasHeadroom = Watermarks.Any(mark => SettingValue(mark.Name + HeadroomSuffix) is not null);
             return hasHeadroom ? new("max_headroom cannot be combined with watermarks that are sizes", "delete max_headroom") : null;
         }
     }
@@ -46,7 +46,7 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
     /// <summary>Checks that the disk watermarks' max_headroom values do not increase from low to high to flood_stage.</summary>
     private Problem? HeadroomProblem()
     {
-        var configured = Watermarks.Select(mark => SettingValue(mark.Name + Headroom)).ToList();
+        var configured = Watermarks.Select(mark => SettingValue(mark.Name + HeadroomSuffix)).ToList();
         if (configured.TrueForAll(value => value is null)) return null;
         if (configured.Exists(value => EsValue.Bytes(value ?? "") < 0)) return new("a max_headroom is below 0", "delete it");
 

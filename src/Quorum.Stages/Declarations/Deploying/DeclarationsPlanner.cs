@@ -119,7 +119,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     private ILookup<bool, string> FindIncompatibilities(ClusterContent content)
     {
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-        var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).Node);
+        var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).NodeImage);
         var planned = new PlannedCluster(settings.Infra.Slots, version, image);
         return new CompatibilityCheck(planned, content, declared).FindIncompatibilities()
             .ToLookup(problem => problem.IsRefused, problem => $"{problem}");

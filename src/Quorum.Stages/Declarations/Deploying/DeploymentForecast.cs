@@ -34,12 +34,12 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         if (keepsImage)
             return new(ChangesVersion: false, ChangesImage: false, MayHavePlugins: false, changesScripting);
 
-        var deployed = await context.DeployedImages.VersionsAsync(cancellation);
+        var deployedVersions = await context.DeployedImages.VersionsAsync(cancellation);
 
         // A patch release brings no new field or type.
         var planned = ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
         var minorVersionPrefix = $"{planned.Major}.{planned.Minor}.";
-        var changesVersion = deployed.Any(version => !version.StartsWith(minorVersionPrefix, StringComparison.Ordinal));
+        var changesVersion = deployedVersions.Any(version => !version.StartsWith(minorVersionPrefix, StringComparison.Ordinal));
 
         // A plugin could add a field type or analyzer that the running nodes reject as unknown. Assume that any customized image may
         // contain a plugin.

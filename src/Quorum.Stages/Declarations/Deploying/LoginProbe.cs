@@ -81,7 +81,7 @@ internal static class LoginProbe
         catch (ElasticsearchException refused) when (refused.Status == HttpStatusCode.Unauthorized)
         {
             var account = new Account(user.Id.Name, [.. user.References.Select(role => role.Name)]);
-            var hint = account.Target == nameof(Account.Reader)
+            var hint = account.BuildTarget == nameof(Account.Reader)
                 ? $" (if this is intended, set {DeclaredUsers.OwnPasswordField}: true in users.yml)"
                 : "";
             return $"its password in Elasticsearch (user name {ssmCredentials.User}) no longer matches the original in SSM{hint}";

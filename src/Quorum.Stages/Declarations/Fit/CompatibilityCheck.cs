@@ -21,7 +21,7 @@ internal sealed class CompatibilityCheck
     private readonly PlannedCluster _cluster;
     private readonly ClusterContent _content;
     private readonly IReadOnlyList<Definition> _declared;
-    private readonly Dictionary<Id, Definition> _all;
+    private readonly Dictionary<Id, Definition> _definitionsById;
     private readonly Placement _placement;
 
     public CompatibilityCheck(PlannedCluster cluster, ClusterContent content, IReadOnlyList<Definition> declared)
@@ -30,8 +30,8 @@ internal sealed class CompatibilityCheck
         _content = content;
         _declared = [.. declared.Where(definition => !content.UnsupportedKinds.Contains(definition.Id.Kind))];
 
-        _all = new(content.Stored);
-        foreach (var definition in _declared) _all[definition.Id] = definition;
+        _definitionsById = new(content.Stored);
+        foreach (var definition in _declared) _definitionsById[definition.Id] = definition;
 
         var limit = Declared(Kind.Setting).FirstOrDefault(setting => setting.Id.Name == ClusterShardLimit);
         _placement = new(cluster, limit is null ? null : new(ClusterShardLimit, $"{limit.Body}", limit));
@@ -42,12 +42,12 @@ internal sealed class CompatibilityCheck
     /// <summary>Returns only the problems that editing a file can fix. Quorum does not reject manually created definitions.</summary>
     public IEnumerable<Incompatibility> FindIncompatibilities()
     {
-        var templates = _all.Values.Where(definition => definition.Id.Kind == Kind.Template);
-        var indices = templates.Select(template => NewIndex.Of(template, _all)).ToList();
+        var templates = _definitionsById.Values.Where(definition => definition.Id.Kind == Kind.Template);
+        var indices = templates.Select(template => NewIndex.Of(template, _definitionsById)).ToList();
 
         // An unused component template is checked as if it were the only component of an index template.
         var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
-        var componentIndices = unused.Select(component => NewIndex.Of(component, _all)).Where(IsUnusableInDataStream);
+        var componentIndices = unused.Select(component => NewIndex.Of(component, _definitionsById)).Where(IsUnusableInDataStream);
         var declaredTemplates = Declared(Kind.Component).Concat(Declared(Kind.Template));
 
         IEnumerable<Incompatibility?> found =
@@ -108,14 +108,14 @@ internal sealed class CompatibilityCheck
 
         // Skip a template if its shards cannot be allocated even before the first lifecycle phase. CheckPlacement reports that problem.
         var managedIndices = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
-            .DefaultIfEmpty(NewIndex.Of(policy, _all))
+            .DefaultIfEmpty(NewIndex.Of(policy, _definitionsById))
             .Where(index => _placement.Check(index) is null);
         foreach (var index in managedIndices) yield return lifecycle.CheckPhases(index, _placement);
     }
 
     private IEnumerable<Incompatibility> CheckAwaitedPolicies(Definition policy) =>
         from snapshotPolicy in policy.References
-        where !_all.ContainsKey(snapshotPolicy) && !_content.UnsupportedKinds.Contains(snapshotPolicy.Kind)
+        where !_definitionsById.ContainsKey(snapshotPolicy) && !_content.UnsupportedKinds.Contains(snapshotPolicy.Kind)
         where snapshotPolicy.Name != RepositoryGoal.Nightly.Id
         select new Incompatibility(
             policy,
@@ -129,7 +129,7 @@ internal sealed class CompatibilityCheck
     /// </summary>
     private IEnumerable<Incompatibility> CheckSynonymSets(Definition template) =>
         from set in template.References
-        where set.Kind == Kind.Synonyms && !_all.ContainsKey(set)
+        where set.Kind == Kind.Synonyms && !_definitionsById.ContainsKey(set)
         let isCertain = _content.WasRead && !_content.CannotReadSynonyms
         select new Incompatibility(
             template,
@@ -177,7 +177,7 @@ internal sealed class CompatibilityCheck
     private Incompatibility? CheckRollover(NewIndex index)
     {
         var name = index[Lifecycle.NameSetting]?.Value;
-        var policy = name is null ? null : _all.GetValueOrDefault(new(Kind.Ilm, name));
+        var policy = name is null ? null : _definitionsById.GetValueOrDefault(new(Kind.Ilm, name));
         if (policy is null) return null;
 
         var problem = new Lifecycle(policy).CheckRollover(index);

@@ -64,7 +64,7 @@ internal sealed class Lifecycle(Definition policy)
     /// <summary>Checks that the policy's rollover is compatible with an index template that uses the policy.</summary>
     public Incompatibility? CheckRollover(NewIndex index)
     {
-        if (index.IsOfADataStream) return Deletes && !RollsOver ? MissingRolloverProblem(index) : null;
+        if (index.IsInDataStream) return Deletes && !RollsOver ? MissingRolloverProblem(index) : null;
         if (!RollsOver) return null;
 
         var alias = index[AliasSetting];

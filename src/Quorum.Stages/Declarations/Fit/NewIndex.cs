@@ -42,7 +42,7 @@ internal sealed class NewIndex
         }
     }
 
-    public bool IsOfADataStream => Template.Body["data_stream"] is not null;
+    public bool IsInDataStream => Template.Body["data_stream"] is not null;
 
     public SourcedSetting? this[string name] =>
         _settings.GetValueOrDefault(name) is { Value.Length: > 0 } setting ? setting : null;

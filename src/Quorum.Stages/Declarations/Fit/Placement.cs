@@ -65,7 +65,7 @@ internal sealed class Placement(PlannedCluster cluster, SourcedSetting? clusterS
         var preference = index[TierPreference]?.Value;
         if (preference is not null) return preference.Split(',', StringSplitOptions.TrimEntries);
 
-        return [index.IsOfADataStream ? NodeRole.Hot : NodeRole.Content];
+        return [index.IsInDataStream ? NodeRole.Hot : NodeRole.Content];
     }
 
     private static Incompatibility MissingTierProblem(NewIndex index) => new(
@@ -78,7 +78,7 @@ internal sealed class Placement(PlannedCluster cluster, SourcedSetting? clusterS
     {
         // With zone awareness, a zone holds at most (copies / zones) copies of a shard, rounded up. Elasticsearch counts every zone that
         // has data nodes, even if the index's allocation filter excludes that zone.
-        var perZone = (int)Math.Ceiling((double)index.Copies / cluster.Zones);
+        var perZone = (int)Math.Ceiling((double)index.Copies / cluster.ZoneCount);
         var capacity = slots.CountBy(slot => slot.Zone).Sum(zone => Math.Min(zone.Value, perZone));
         if (capacity >= index.Copies) return null;
 

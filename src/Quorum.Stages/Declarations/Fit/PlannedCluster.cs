@@ -16,7 +16,7 @@ internal sealed class PlannedCluster(IReadOnlyList<SlotSpec> slots, Elasticsearc
 
     public IReadOnlyList<SlotSpec> DataSlots { get; } = [.. slots.Where(slot => slot.HoldsData)];
 
-    public int Zones => DataSlots.DistinctBy(slot => slot.Zone).Count();
+    public int ZoneCount => DataSlots.DistinctBy(slot => slot.Zone).Count();
 
     public IEnumerable<SlotSpec> SlotsInTier(string tier) =>
         NodeRole.Tiers.Contains(tier) ? DataSlots.Where(slot => NodeRole.IsInTier(slot.Roles, tier)) : [];

@@ -23,9 +23,9 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
 
     private Incompatibility? Check(Definition template, Definition builtIn)
     {
-        var builtInPatterns = JsonTree.Texts(builtIn.Body["index_patterns"]).First();
+        var builtInPattern = JsonTree.Texts(builtIn.Body["index_patterns"]).First();
         var overlapping = JsonTree.Texts(template.Body["index_patterns"])
-            .Where(pattern => Vocabulary.PatternsOverlap(pattern, builtInPatterns))
+            .Where(pattern => Vocabulary.PatternsOverlap(pattern, builtInPattern))
             .ToList();
         var remedy = $"set a priority above {builtIn.Priority}, such as 500";
 
@@ -42,7 +42,7 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
 
         return new(
             template,
-            $"this template does not apply to {builtInPatterns}, because the built-in {builtIn.Id} has a higher priority",
+            $"this template does not apply to {builtInPattern}, because the built-in {builtIn.Id} has a higher priority",
             remedy);
     }
 }

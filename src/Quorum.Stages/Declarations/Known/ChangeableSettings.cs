@@ -19,7 +19,7 @@ internal sealed class ChangeableSettings
 
     public NameList List { get; }
 
-    public static Version Newest => Lists.Max(each => each.List.Version)!;
+    public static Version NewestVersion => Lists.Max(each => each.List.Version)!;
 
     /// <summary>Returns the dynamic settings of this Elasticsearch version, or of the closest version that Quorum has a list for.</summary>
     public static ChangeableSettings For(Version version) => Lists.MinBy(each => each.List.DistanceTo(version))!;

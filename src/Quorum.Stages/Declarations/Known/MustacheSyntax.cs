@@ -52,8 +52,8 @@ internal static class MustacheSyntax
             }
         }
 
-        return sections.TryPop(out var left)
-            ? new(left.Tag, left.Offset, $"{left.Tag} is never closed", $"add {ClosingTag(left.Name)}")
+        return sections.TryPop(out var unclosed)
+            ? new(unclosed.Tag, unclosed.Offset, $"{unclosed.Tag} is never closed", $"add {ClosingTag(unclosed.Name)}")
             : null;
     }
 

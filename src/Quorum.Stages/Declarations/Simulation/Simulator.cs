@@ -21,22 +21,22 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         var changed = declared.Where(definition => !content.IsAppliedUnchanged(definition)).ToDictionary(each => each.Id);
-        var after = new Dictionary<Id, Definition>(content.Stored);
-        foreach (var definition in declared) after[definition.Id] = definition;
+        var finalDefinitions = new Dictionary<Id, Definition>(content.Stored);
+        foreach (var definition in declared) finalDefinitions[definition.Id] = definition;
 
         var refused = new HashSet<Id>();
-        foreach (var definition in changed.Values.Concat(AffectedTemplates(after.Values, changed)))
+        foreach (var definition in changed.Values.Concat(AffectedTemplates(finalDefinitions.Values, changed)))
         {
             // Report a mistake in a component once, not again for each template that uses the component.
             var isTemplate = definition.Id.Kind == Kind.Template;
             if (isTemplate && TemplateComposition.ComponentsOf(definition).Any(refused.Contains)) continue;
 
-            var reason = await FindRefusalAsync(definition, changed.Keys, after, cancellation);
+            var reason = await FindRefusalAsync(definition, changed.Keys, finalDefinitions, cancellation);
             if (reason is null) continue;
 
             // Ignore the error if the template also fails without any change, because the error is then an artifact of the simulation.
             var isChanged = changed.ContainsKey(definition.Id);
-            if (!isChanged && await FindRefusalAsync(definition, [], after, cancellation) is not null) continue;
+            if (!isChanged && await FindRefusalAsync(definition, [], finalDefinitions, cancellation) is not null) continue;
 
             refused.Add(definition.Id);
             yield return Describe(definition, changed, reason.ReplaceLineEndings(" "));
@@ -68,16 +68,17 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
     private async Task<string?> FindRefusalAsync(
         Definition definition,
         ICollection<Id> changed,
-        Dictionary<Id, Definition> after,
+        Dictionary<Id, Definition> finalDefinitions,
         CancellationToken cancellation)
     {
         var kind = definition.Id.Kind;
         if (kind == Kind.Pipeline)
-            return await SendSimulationAsync(kind, PipelineRequest(definition, changed.Select(id => after[id])), cancellation);
+            return await SendSimulationAsync(kind, PipelineRequest(definition, changed.Select(id => finalDefinitions[id])), cancellation);
         if (kind == Kind.Component) return await SendSimulationAsync(Kind.Template, ComponentRequest(definition), cancellation);
         if (kind != Kind.Template) return null;
 
-        return await SendSimulationAsync(kind, TemplateRequest(TemplateComposition.Inline(definition, changed, after)), cancellation);
+        return await SendSimulationAsync(
+            kind, TemplateRequest(TemplateComposition.Inline(definition, changed, finalDefinitions)), cancellation);
     }
 
     private async Task<string?> SendSimulationAsync(Kind kind, JsonObject request, CancellationToken cancellation)

@@ -22,13 +22,13 @@ namespace Quorum.Deploy.Guards;
 /// </summary>
 /// <param name="finalSettings">The cluster's settings without the slots that the deployment removes.</param>
 internal sealed class PlannedChange(
-    QuorumSettings settings, EarlierCluster before, KeptPlan now, StackPlan stack, QuorumSettings finalSettings)
+    QuorumSettings settings, EarlierCluster before, KeptPlan currentPlan, StackPlan stack, QuorumSettings finalSettings)
 {
     public StageException? MissingPinError { get; init; }
 
     public QuorumSettings Settings => settings;
 
-    public VersionStep VersionStep => new(settings, before.RunningVersion);
+    public VersionStep VersionStep => new(settings, before.RunningVersions);
 
     public bool HadTls => before.Plan.Security == "on";
 
@@ -36,9 +36,10 @@ internal sealed class PlannedChange(
     /// Refuses a base image that is not pinned to a digest. Only warns if the image is also unpinned on the pull request's target branch,
     /// as in a new repository.
     /// </summary>
-    public Problem? CheckPins() => MissingPinError is not null && (now.Unpinned == before.Plan.Unpinned || now.Tag == before.Plan.Tag)
-        ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPinError}")
-        : Problem.Of(MissingPinError);
+    public Problem? CheckPins() =>
+        MissingPinError is not null && (currentPlan.Unpinned == before.Plan.Unpinned || currentPlan.Tag == before.Plan.Tag)
+            ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPinError}")
+            : Problem.Of(MissingPinError);
 
     public Problem? CheckSameStack() => Combine(
         Problem.Of(() => before.Identity.RequireSameCluster(before.Owner)),
@@ -80,7 +81,7 @@ internal sealed class PlannedChange(
     /// </summary>
     private StageException? UnstartableVersionError()
     {
-        if (before.RunningVersion is not [var running] || VersionGuards.Evaluate(VersionStep) is not null) return null;
+        if (before.RunningVersions is not [var running] || VersionGuards.Evaluate(VersionStep) is not null) return null;
 
         var wanted = settings.ElasticsearchVersion;
         var findings = settings.KnownVersions.AgainstStep(ElasticsearchVersion.Parse(running), ElasticsearchVersion.Parse(wanted))
@@ -113,7 +114,7 @@ internal sealed class PlannedChange(
             where RoleChanges.Differ(Roles.Parse(current.Roles), Roles.Parse(next.Roles))
             select current.Name;
         var reshapedSlots = Words.List(before.LeavingSlots.Concat(slotsWithNewRoles));
-        if (reshapedSlots == "" || before.RunningVersion is not [var running] || running == settings.ElasticsearchVersion) return null;
+        if (reshapedSlots == "" || before.RunningVersions is not [var running] || running == settings.ElasticsearchVersion) return null;
 
         var finding = Refusals.UpgradeDuringReshaping(running, settings.ElasticsearchVersion, reshapedSlots);
         return ShapeChange.Refusal(ShapeChange.RefusalMessage, [finding]);

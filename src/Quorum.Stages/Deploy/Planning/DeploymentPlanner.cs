@@ -22,9 +22,9 @@ internal sealed class DeploymentPlanner(StageContext context)
         var facts = await ReadAsync(since, cancellation);
         var savedPlan = PlanMasking.Mask(await ToSavedPlanAsync(facts.Infra, cancellation));
         var effects = EffectsOf(facts);
-        string[] revertWarnings = facts.RollbackNote is null
+        string[] revertWarnings = facts.RevertNotice is null
             ? []
-            : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RollbackNote}."];
+            : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RevertNotice}."];
         var profileWarnings = GivenSettings.ProfileProblems(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
 
         // Warn about unused overrides of safety checks only if nothing was refused. A refusal skips the later checks, which might have
@@ -103,7 +103,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         ];
         if (effects is []) return [];
 
-        return [.. PlanEffect.ForRemovals(facts.Removals), .. PlanEffect.If(facts.RollbackNote is not null, "revert commits"), .. effects];
+        return [.. PlanEffect.ForRemovals(facts.Removals), .. PlanEffect.If(facts.RevertNotice is not null, "revert commits"), .. effects];
     }
 
     /// <summary>Creates a plan when there is nothing to compare with. The plan still shows the resources and their cost.</summary>

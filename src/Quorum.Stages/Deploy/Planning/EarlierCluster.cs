@@ -36,7 +36,7 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
     /// The running Elasticsearch version, according to the saved plan that was passed to <c>--since</c>. Empty if that plan cannot have
     /// been deployed: on AWS, Deploy refuses a base image that is not pinned to a digest.
     /// </summary>
-    public string[] RunningVersion => earlier is { Version: { } version, Unpinned: null } ? [version] : [];
+    public string[] RunningVersions => earlier is { Version: { } version, Unpinned: null } ? [version] : [];
 
     private string Setting(string key) => Graph.Config.GetValueOrDefault(key, "");
 }

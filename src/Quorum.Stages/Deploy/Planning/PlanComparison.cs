@@ -24,10 +24,10 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
 
     public async Task<PlanFacts> ReadAsync(CancellationToken cancellation)
     {
-        var final = FinalSettings();
-        var infra = await InfraPlan.MakeAsync(final, cancellation, _earlier.Graph.GetRawText());
+        var finalSettings = FinalSettings();
+        var infra = await InfraPlan.MakeAsync(finalSettings, cancellation, _earlier.Graph.GetRawText());
         infra = await checkout.WithPricesAsync(infra, "--since does not query AWS", cancellation);
-        var stack = BalancerGuard.WithReplacement(StackPlan.Between(before.Graph, infra.Graph), before.Graph, final.Infra);
+        var stack = BalancerGuard.WithReplacement(StackPlan.Between(before.Graph, infra.Graph), before.Graph, finalSettings.Infra);
 
         var tag = await checkout.Image.TagAsync(cancellation);
         var currentPlan = await checkout.ToSavedPlanAsync(tag, infra, cancellation);
@@ -60,7 +60,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
                 .. PlanEffect.If(_earlier.Release != QuorumRelease.Current, $"be the first deployment with Quorum {QuorumRelease.Current}"),
             ],
             Problems = AllGuards.Problems(
-                new(settings, before, currentPlan, stack, final) { MissingPinError = checkout.Image.MissingPinError }),
+                new(settings, before, currentPlan, stack, finalSettings) { MissingPinError = checkout.Image.MissingPinError }),
             Notes = [.. declared.Notes],
             ComparisonNote = ComparisonNote(),
             Differences = DifferencesTo(currentPlan),

@@ -38,7 +38,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string ImageText, string Resou
     public IReadOnlyList<Removal> Removals { get; init; } = [];
 
     /// <inheritdoc cref="RemovalGuard.DescribeRevertAsync"/>
-    public string? RollbackNote { get; init; }
+    public string? RevertNotice { get; init; }
 
     /// <summary>Anything else that Deploy would do, such as replacing an API key or applying a new Quorum release.</summary>
     public IReadOnlyList<PlanEffect> OtherEffects { get; init; } = [];

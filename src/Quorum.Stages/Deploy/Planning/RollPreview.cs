@@ -114,10 +114,10 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         foreach (var resizeLine in NewInstanceTypes.Describe(resizedSlots)) lines += $"{resizeLine}\n";
         if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {keystoreReason}\n";
 
-        var rolls = rollback.IsUnfinished || renewsCertificates || resizedSlots.Count > 0
+        var hasSteps = rollback.IsUnfinished || renewsCertificates || resizedSlots.Count > 0
             || secrets.Count > 0 || expiries is { IsCaDue: true };
         var refusal = rollback.Refusal ?? await DuplicateVolumeRefusalAsync(context, resizedSlots.Select(slot => slot.Name), cancellation);
-        return new(lines, rolls, cluster, refusal)
+        return new(lines, hasSteps, cluster, refusal)
         {
             Restarts =
             [
@@ -163,7 +163,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         refusal ??= UpgradePathRefusal(context, roll);
         refusal ??= await DuplicateVolumeRefusalAsync(context, slotsToResize.Select(slot => slot.Name), cancellation);
 
-        var rolls = changes.Count > 0 || roll is { NothingToDo: false } || expiries is { IsCaDue: true };
+        var hasSteps = changes.Count > 0 || roll is { NothingToDo: false } || expiries is { IsCaDue: true };
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
         if (expiries is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = RenewalReason;
 
@@ -189,7 +189,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         // Do not predict that the roll will halt if the deployment also changes slots or grows volumes. New slots and larger volumes are
         // ready before the first restart, and may fix the problem, such as a full disk.
         var keepsShape = steps.Count == 0 && !VolumeGrowthLines(context, cluster.Infra).Any();
-        return new(text, rolls, cluster, refusal)
+        return new(text, hasSteps, cluster, refusal)
         {
             Restarts = restarts,
             Notes = [oldInstancesNote, roll?.SkippedRules ?? ""],
@@ -309,7 +309,8 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         if (step.Estimate is var (seconds, rate))
         {
             var slots = present.Slots.Where(slot => step.Slots.Contains(slot.Name));
-            var slowest = slots.Select(slot => new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput)).MinBy(slot => slot.MiB)!;
+            var slowest = slots.Select(slot => new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput))
+                .MinBy(slot => slot.MiBPerSecond)!;
             return $"{step.Text}; {slowest.FasterDrainAdvice(seconds, rate)}";
         }
 

@@ -13,7 +13,7 @@ internal sealed record ImageKind(string Name, string KeystorePath)
     /// <summary>The program's folder in the image, without the leading slash.</summary>
     public string Home => $"usr/share/{Name}/";
 
-    public string CopyConfig => $"COPY --chown=1000:0 config/ /{Home}config/";
+    public string CopyConfigStep => $"COPY --chown=1000:0 config/ /{Home}config/";
 
     /// <summary>Returns advice on how to move a secret to SSM.</summary>
     public Remedy StoreSecretAdvice(string setting = "SETTING") =>

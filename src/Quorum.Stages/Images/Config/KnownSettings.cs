@@ -9,7 +9,7 @@ namespace Quorum.Images.Config;
 /// </summary>
 internal sealed class KnownSettings
 {
-    private const string Prefix = "Quorum.Settings.";
+    private const string ResourcePrefix = "Quorum.Settings.";
     private const string Modules = "modules", Index = "index";
     private const int MaxTypingMistakes = 2;
 
@@ -19,8 +19,8 @@ internal sealed class KnownSettings
     private static readonly KnownSettings[] Lists =
     [
         .. from resource in typeof(KnownSettings).Assembly.GetManifestResourceNames()
-           where resource.StartsWith(Prefix, StringComparison.Ordinal) && char.IsAsciiDigit(resource[Prefix.Length])
-           select new KnownSettings(resource[Prefix.Length..]),
+           where resource.StartsWith(ResourcePrefix, StringComparison.Ordinal) && char.IsAsciiDigit(resource[ResourcePrefix.Length])
+           select new KnownSettings(resource[ResourcePrefix.Length..]),
     ];
 
     private readonly string[] _names;
@@ -104,7 +104,7 @@ internal sealed class KnownSettings
 
     private static string[] Load(string list)
     {
-        using var reader = new StreamReader(typeof(KnownSettings).Assembly.GetManifestResourceStream(Prefix + list)!);
+        using var reader = new StreamReader(typeof(KnownSettings).Assembly.GetManifestResourceStream(ResourcePrefix + list)!);
         var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
         return [.. lines.Where(line => line is [not '#', ..])];
     }

@@ -16,7 +16,7 @@ internal sealed record SettingProblem(SettingHandling Handling, string What, Rem
 /// </summary>
 internal static partial class ManagedSettings
 {
-    private static readonly Remedy Roles =
+    private static readonly Remedy RolesHint =
         "choose node roles with NodeGroups in your profile. If you only want dedicated masters, "
         + "set \"dedicatedMasters\": true in InfraOptions instead";
 
@@ -33,10 +33,10 @@ internal static partial class ManagedSettings
     /// <returns>Null if the team may choose the setting, or if its value matches the value that Quorum sets.</returns>
     public static SettingProblem? Check(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
     {
-        ("node.roles", _) when nodes.AllHaveRoles => Ignored(Roles),
+        ("node.roles", _) when nodes.AllHaveRoles => Ignored(RolesHint),
         ("node.roles", var roles) => CheckRoles(roles),
         ("node.master" or "node.data", not ["true"]) or ("node.voting_only", not ["false"]) =>
-            Refused("would remove a node role from slots that need it", Roles),
+            Refused("would remove a node role from slots that need it", RolesHint),
         ("node.name", _) => Ignored("each node is named after its slot"),
         ("cluster.name", _) => Ignored("the name comes from --cluster-name"),
         ("path.data", _) => Ignored("the data is on the slot's volume"),
@@ -97,15 +97,15 @@ internal static partial class ManagedSettings
     private static SettingProblem CheckRoles(IReadOnlyList<string> roles)
     {
         var unknown = roles.Except(NodeRole.All).FirstOrDefault();
-        if (unknown is not null) return Refused($"has the unknown role {unknown}", Roles);
+        if (unknown is not null) return Refused($"has the unknown role {unknown}", RolesHint);
 
         var canBeMaster = roles.Contains("master") && !roles.Contains("voting_only");
-        if (!canBeMaster) return Refused("would leave the cluster without a master", Roles);
+        if (!canBeMaster) return Refused("would leave the cluster without a master", RolesHint);
 
         var holdsData = roles.Contains("data") || (roles.Contains("data_hot") && roles.Contains("data_content"));
-        if (!holdsData) return Refused("would remove the data role from slots that hold shards", Roles);
+        if (!holdsData) return Refused("would remove the data role from slots that hold shards", RolesHint);
 
-        return Kept("applies to the master-eligible slots only", Roles);
+        return Kept("applies to the master-eligible slots only", RolesHint);
     }
 
     private static SettingProblem Refused(string what, Remedy remedy) =>

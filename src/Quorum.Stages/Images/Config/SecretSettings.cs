@@ -37,7 +37,7 @@ internal static partial class SecretSettings
     }
 
     /// <returns>True when the setting is a secret.</returns>
-    public static bool Report(ImageKind kind, string file, Setting setting, Findings findings)
+    public static bool ReportIfSecret(ImageKind kind, string file, Setting setting, Findings findings)
     {
         var name = setting.Name;
         var isKibana = kind == ImageKind.Kibana;

@@ -36,7 +36,7 @@ internal sealed partial class SettingsReview(
             ?? CheckWatermark(setting)
             ?? ReindexFirewallCheck.Check(setting.Name, setting.Values, nodes.ReindexFrom);
         var isKept = settingProblem is null || settingProblem.Handling == SettingHandling.Kept;
-        var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
+        var isSecret = isKept && SecretSettings.ReportIfSecret(ImageKind.Elasticsearch, _file, setting, findings);
         if (settingProblem is not null) Report(setting, settingProblem, isSecret);
         if (!isKept) return false;
 

@@ -11,23 +11,24 @@ namespace Quorum.Images.Kibana;
 /// <param name="variables">The variables set by the Dockerfile's ENV steps.</param>
 internal sealed partial class KibanaSettings(int major, InfraConfig infra, IReadOnlyList<Setting> variables, Findings findings)
 {
-    private const string Port = "Quorum's tunnel and health check expect plain HTTP on port 5601 of the task's address";
-    private const string Root = "Quorum's tunnel and health check expect Kibana's pages at /, not below a path";
-    private const string Nodes = "Quorum connects Kibana to this cluster's nodes, using a service token and the nodes' CA certificates";
+    private const string PortReason = "Quorum's tunnel and health check expect plain HTTP on port 5601 of the task's address";
+    private const string BasePathReason = "Quorum's tunnel and health check expect Kibana's pages at /, not below a path";
+    private const string ConnectionReason =
+        "Quorum connects Kibana to this cluster's nodes, using a service token and the nodes' CA certificates";
 
     /// <summary>The settings that a team cannot choose, each with the reason.</summary>
     private static readonly Dictionary<string, string> ReservedSettings = new()
     {
-        ["server.host"] = Port,
-        ["server.port"] = Port,
-        ["server.ssl.enabled"] = Port,
-        ["server.basePath"] = Root,
-        ["server.rewriteBasePath"] = Root,
-        ["elasticsearch.hosts"] = Nodes,
-        ["elasticsearch.username"] = Nodes,
-        ["elasticsearch.password"] = Nodes,
-        ["elasticsearch.serviceAccountToken"] = Nodes,
-        ["elasticsearch.ssl.certificateAuthorities"] = Nodes,
+        ["server.host"] = PortReason,
+        ["server.port"] = PortReason,
+        ["server.ssl.enabled"] = PortReason,
+        ["server.basePath"] = BasePathReason,
+        ["server.rewriteBasePath"] = BasePathReason,
+        ["elasticsearch.hosts"] = ConnectionReason,
+        ["elasticsearch.username"] = ConnectionReason,
+        ["elasticsearch.password"] = ConnectionReason,
+        ["elasticsearch.serviceAccountToken"] = ConnectionReason,
+        ["elasticsearch.ssl.certificateAuthorities"] = ConnectionReason,
     };
 
     /// <returns>Null when the team may choose the setting.</returns>
@@ -73,7 +74,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
 
     private void CheckValues(string file, Setting setting)
     {
-        if (SecretSettings.Report(ImageKind.Kibana, file, setting, findings)) return;
+        if (SecretSettings.ReportIfSecret(ImageKind.Kibana, file, setting, findings)) return;
 
         if (setting.Name.EndsWith(".encryptionKey", StringComparison.Ordinal))
         {

@@ -96,7 +96,7 @@ internal static class KibanaSource
             && entry.Path != file.Path
             && entry.Path.StartsWith("config/", StringComparison.Ordinal));
         var finalSteps = Encoding.UTF8.GetString(EntryPointFiles.Read($"Kibana.{DockerfileName}"));
-        return hasConfigFiles ? $"{teamText}\n{Kind.CopyConfig}\n{finalSteps}" : $"{teamText}\n{finalSteps}";
+        return hasConfigFiles ? $"{teamText}\n{Kind.CopyConfigStep}\n{finalSteps}" : $"{teamText}\n{finalSteps}";
     }
 
     /// <summary>Rejects any of the team's Dockerfile steps that would be overridden by the steps that Quorum appends.</summary>

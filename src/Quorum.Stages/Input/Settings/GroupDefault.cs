@@ -10,8 +10,8 @@ namespace Quorum.Input.Settings;
 /// be omitted, and Quorum reports a warning or an error if it is set.
 /// </summary>
 /// <param name="Name">A parameter, or a key of <see cref="InfraOptions"/>.</param>
-/// <param name="Key">The node group key that overrides the default.</param>
-internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, InfraConfig, bool> IsInheritedBy)
+/// <param name="OverrideKey">The node group key that overrides the default.</param>
+internal sealed record GroupDefault(string Name, string OverrideKey, Func<NodeGroup, InfraConfig, bool> IsInheritedBy)
 {
     private const string VolumeSize = nameof(NodeGroup.VolumeSize), InstanceType = nameof(NodeGroup.InstanceType);
 
@@ -93,7 +93,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         Unused(infra).SelectMany(unused => unused.ProblemsWhereSet(input, unused.NoEffectMessage(infra)).Take(1));
 
     private string NoEffectMessage(InfraConfig infra) => infra.NodeGroups.Length > 0
-        ? $"has no effect, because no node group uses this default; change {Key} in NodeGroups instead"
+        ? $"has no effect, because no node group uses this default; change {OverrideKey} in NodeGroups instead"
         : "has no effect unless you set \"dedicatedMasters\": true in InfraOptions";
 
     /// <returns>A "has no effect" message for each place that sets this parameter: the command line first, then the environment, then the

@@ -24,7 +24,10 @@ internal sealed class RollRecorder(ProvisionedCluster cluster)
         var causes = deployed.Nodes?.Release is { } release && release != QuorumRelease.Current
             ? [$"Quorum {release} → {QuorumRelease.Current}"]
             : RestartCause.Of(next);
-        var part = Store.PartFromCheckout(next.Content, next.Nodes, deployed.Nodes) with { OnStack = ConfigurationHash.OfStack(Settings) };
+        var part = Store.PartFromCheckout(next.ContentHash, next.Nodes, deployed.Nodes) with
+        {
+            OnStack = ConfigurationHash.OfStack(Settings)
+        };
         var nodes = PartJournal.CreateStep(next.Record, StepKind.Nodes, part, next.Nodes) with
         {
             State = StepState.Planned,
@@ -92,7 +95,9 @@ internal sealed class RollRecorder(ProvisionedCluster cluster)
         if (faultyCommit is null) return false;
 
         var checkout = new Checkout(Settings.Root);
-        var isOnAnotherBranch = !MainBranch.Of(Settings).IsCheckedOut && faultyCommit.Base is null && checkout.IsReachable(faultyCommit.Id);
+        var isOnAnotherBranch = !MainBranch.Of(Settings).IsJobOnMain
+            && faultyCommit.MergeBase is null
+            && checkout.IsReachable(faultyCommit.Id);
         return faultyCommit.Commit.IsNewerThan(checkout) || (isOnAnotherBranch && !checkout.HeadContains(faultyCommit.Id));
     }
 }

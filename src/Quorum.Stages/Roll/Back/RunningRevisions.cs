@@ -52,7 +52,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
 
         // Finish a certificate renewal that was interrupted, even if no certificate is due any more. A renewal puts a timestamp label on
         // each slot's task definition, so it has begun if any slot has the latest timestamp.
-        var hasRenewalBegun = currentRevisions.Values.Any(revision => revision.Renewal == expiryDates?.State.Renewal);
+        var hasRenewalBegun = currentRevisions.Values.Any(revision => revision.RenewalLabel == expiryDates?.State.Renewal);
         var renewal = hasRenewalBegun || expiryDates is { AreNodesDue: true } ? expiryDates?.State.Renewal : null;
         var renewedRevisions = expiryDates is null
             ? []
@@ -60,11 +60,11 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var slots =
             from slot in cluster.PresentGoal.Slots
             where currentRevisions.ContainsKey(slot.Name)
-            let now = currentRevisions[slot.Name]
+            let current = currentRevisions[slot.Name]
             select slot with
             {
-                Target = renewedRevisions.GetValueOrDefault(slot.Name, now.Definition.TaskDefinitionArn),
-                Version = now.Version
+                Target = renewedRevisions.GetValueOrDefault(slot.Name, current.Definition.TaskDefinitionArn),
+                Version = current.Version
             };
         return new(cluster.Infra.ClusterName, slots);
     }

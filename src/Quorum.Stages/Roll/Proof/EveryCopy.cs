@@ -11,7 +11,7 @@ namespace Quorum.Roll.Proof;
 internal static class EveryCopy
 {
     private const int IdsPerRead = 500, MaxConcurrentReads = 8;
-    private const string Green = "wait_for_status=green&wait_for_no_relocating_shards=true";
+    private const string GreenQuery = "wait_for_status=green&wait_for_no_relocating_shards=true";
 
     /// <summary>Timings for the wait for green: each health request blocks for up to Slice, and Pause separates two requests.</summary>
     private static readonly TimeSpan HealthRequestTimeout = TimeSpan.FromSeconds(10), PollInterval = TimeSpan.FromMilliseconds(200);
@@ -68,14 +68,14 @@ internal static class EveryCopy
         bool acceptsQueuedReplica = false)
     {
         var wait = new Wait($"the index {index} to be green", timeout, PollInterval, clock);
-        ElasticsearchException? last = null;
+        ElasticsearchException? lastFailure = null;
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             try
             {
-                last = null;
+                lastFailure = null;
                 var health = await client.WaitAsync(
-                    Green, timeout < HealthRequestTimeout ? timeout : HealthRequestTimeout, cancellation, index);
+                    GreenQuery, timeout < HealthRequestTimeout ? timeout : HealthRequestTimeout, cancellation, index);
                 if (health is { Status: HealthStatus.Green, TimedOut: false }) return true;
                 if (acceptsQueuedReplica && await IsQueuedAsync(client, index, health, cancellation)) return true;
 
@@ -86,11 +86,11 @@ internal static class EveryCopy
             catch (ElasticsearchException failure)
             {
                 // The master or the node may be briefly unavailable, so retry until the time limit.
-                last = failure;
+                lastFailure = failure;
             }
         }
 
-        return last is null ? false : throw last;
+        return lastFailure is null ? false : throw lastFailure;
     }
 
     private static async Task<bool> IsQueuedAsync(

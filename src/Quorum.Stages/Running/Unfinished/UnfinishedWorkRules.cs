@@ -15,15 +15,16 @@ internal static class UnfinishedWorkRules
     private static readonly string[] NonRestartingCommands =
         ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "Monitoring", "RestoreDrill", "MoveIn"];
 
-    private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RenewDue", "RotateSecrets"];
+    private static readonly string[] RollingCommands =
+        ["RollService", "Rollback", "RefreshInstances", "Restart", "RenewDue", "RotateSecrets"];
 
     /// <summary>
     /// The rule for most interrupted commands: the user may still run rolling restarts, and commands that restart no node. Drill is
     /// refused, because it would break a node on purpose in a half-changed cluster.
     /// </summary>
-    private static readonly WorkHandlingRule AllowsRolls = Allows([.. NonRestartingCommands, .. Rolls]);
+    private static readonly WorkHandlingRule AllowsRolls = Allows([.. NonRestartingCommands, .. RollingCommands]);
 
-    private static readonly WorkHandlingRule AllowsDrills = Allows([.. NonRestartingCommands, .. Rolls, "Drill"]);
+    private static readonly WorkHandlingRule AllowsDrills = Allows([.. NonRestartingCommands, .. RollingCommands, "Drill"]);
 
     /// <summary>
     /// The fallback rules, used if none of the unfinished command's own rules matches. They also cover unknown commands from a newer

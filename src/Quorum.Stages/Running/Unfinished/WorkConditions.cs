@@ -10,7 +10,7 @@ internal static class WorkConditions
     /// </summary>
     public const string DeletingDataMarker = "deleting the data";
 
-    private const string LoginAction = "--login-action", MoveLastOption = "--move-last", Indices = "--restore-indices";
+    private const string LoginActionOption = "--login-action", MoveLastOption = "--move-last", IndicesOption = "--restore-indices";
     private const string GiveUpOption = "--move-give-up";
 
     private static readonly string[] MoveOptions = ["--move-from", "--move-indices", "--move-except"];
@@ -21,10 +21,10 @@ internal static class WorkConditions
     {
         if (IsFullRestore(WorkOption.Of(newCommand))) return IsFullRestore(earlier.Options);
 
-        var earlierIndices = earlier.ValueOf(Indices)?.Split('+');
+        var earlierIndices = earlier.ValueOf(IndicesOption)?.Split('+');
         if (earlierIndices is null || earlier.ValueOf("--restore-features") is not null) return false;
 
-        var requested = ValueOf(newCommand, Indices)?.Split('+') ?? [];
+        var requested = ValueOf(newCommand, IndicesOption)?.Split('+') ?? [];
         return HaveSameValues(newCommand, earlier, "--restore-prefix") && earlierIndices.All(requested.Contains);
     }
 
@@ -51,16 +51,16 @@ internal static class WorkConditions
         IsTheSameMove(newCommand, earlier) && !string.IsNullOrEmpty(earlier.Goal);
 
     public static bool RotatesTheLogin(Advice newCommand, WorkRecord earlier) =>
-        IsTheSameLogin(newCommand, earlier) && IsRotationAction(ValueOf(newCommand, LoginAction));
+        IsTheSameLogin(newCommand, earlier) && IsRotationAction(ValueOf(newCommand, LoginActionOption));
 
     public static bool ReplacesTheLogin(Advice newCommand, WorkRecord earlier)
     {
-        var removes = ValueOf(newCommand, LoginAction) == "remove";
-        return IsTheSameLogin(newCommand, earlier) && (removes || !IsRotationAction(earlier.ValueOf(LoginAction)));
+        var removes = ValueOf(newCommand, LoginActionOption) == "remove";
+        return IsTheSameLogin(newCommand, earlier) && (removes || !IsRotationAction(earlier.ValueOf(LoginActionOption)));
     }
 
     private static bool IsFullRestore(IReadOnlyList<WorkOption>? options) =>
-        options?.All(option => option.Name is not (Indices or "--restore-features" or "--restore-prefix")) == true;
+        options?.All(option => option.Name is not (IndicesOption or "--restore-features" or "--restore-prefix")) == true;
 
     private static bool IsRotationAction(string? action) => action is "rotate" or "retire";
 

@@ -6,7 +6,7 @@ namespace Quorum.Snapshots.Choice;
 /// <summary>An index that a drill can restore and compare.</summary>
 /// <param name="Stream">The data stream that the index backs, or null.</param>
 /// <param name="IsWriteIndex">True if the index is the write index of its data stream.</param>
-internal sealed record DrillCandidate(string Index, string? Stream, bool IsWriteIndex, long Count);
+internal sealed record DrillCandidate(string Index, string? Stream, bool IsWriteIndex, long DocumentCount);
 
 /// <summary>Decides what a restore drill restores: one index, and one backing index of a data stream.</summary>
 internal sealed class DrillChoice(
@@ -39,7 +39,7 @@ internal sealed class DrillChoice(
     {
         foreach (var index in indices.Where(IsUserData).OrderByDescending(index => ApproximateCounts.GetValueOrDefault(index.Name)))
         {
-            if (!IsComparable(index) || await ReadAsync(index.Name, cancellation) is { Count: > 0 }) return true;
+            if (!IsComparable(index) || await ReadAsync(index.Name, cancellation) is { DocumentCount: > 0 }) return true;
         }
 
         return false;
@@ -90,10 +90,10 @@ internal sealed class DrillChoice(
     [
         .. candidates
             .OrderBy(each => each.Stream is not null)
-            .ThenBy(each => each.Count == 0)
-            .ThenBy(each => each.Count > IndexDigest.MostDocuments)
+            .ThenBy(each => each.DocumentCount == 0)
+            .ThenBy(each => each.DocumentCount > IndexDigest.MostDocuments)
             .ThenBy(each => each.IsWriteIndex)
-            .ThenBy(each => Math.Abs(IndexDigest.MostDocuments - each.Count))
+            .ThenBy(each => Math.Abs(IndexDigest.MostDocuments - each.DocumentCount))
             .ThenBy(each => each.Index, StringComparer.Ordinal),
     ];
 
@@ -119,7 +119,7 @@ internal sealed class DrillChoice(
         foreach (var batch in byApproximateCount.Chunk(BatchSize))
         {
             var counted = await Task.WhenAll(batch.Select(each => ReadAsync(each.Index, cancellation)));
-            if (BestFirst(counted.Where(each => each.Count > 0)) is [_, ..] found) return found;
+            if (BestFirst(counted.Where(each => each.DocumentCount > 0)) is [_, ..] found) return found;
         }
 
         return [];

@@ -129,12 +129,13 @@ internal sealed class RepairAlternatives(RepairContext context)
 
         var allocateEmpty = AllocateEmptyCommand(index.Name, index.MissingShards);
         var staleCopyNodes = Words.List(index.StaleCopyNodes);
-        var deleted = index.StaleCopyNodes is [] ? "" : $", which also deletes the stale shard data on {staleCopyNodes}";
+        var staleDataClause = index.StaleCopyNodes is [] ? "" : $", which also deletes the stale shard data on {staleCopyNodes}";
         if (prefixedCopy.IsRestored)
             return $"{copy} has the snapshot's documents already; "
-                + $"to make the original index usable again, recreate {index} with no documents{deleted}: {allocateEmpty}";
+                + $"to make the original index usable again, recreate {index} with no documents{staleDataClause}: {allocateEmpty}";
 
-        Remedy remedies = $"restore the index as {copy}. Next, make {index.Name} usable by recreating {index} with no documents{deleted}";
+        Remedy remedies =
+            $"restore the index as {copy}. Next, make {index.Name} usable by recreating {index} with no documents{staleDataClause}";
         return $"{remedies}. The lost shards' documents are not copied back, so keep {copy}. "
             + $"For these two steps, run {restore}, then {allocateEmpty}";
     }

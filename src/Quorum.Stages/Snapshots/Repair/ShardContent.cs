@@ -70,7 +70,7 @@ internal sealed class ShardContent(RepairContext context)
                 var secondsLeft = readCount == 0 ? 0 : (context.Clock.Now - began).TotalSeconds * (total - readCount) / readCount;
                 context.Progress.Report(new(label, activity, (double)readCount / Math.Max(1, total), $"{readCount} of {total} documents")
                 {
-                    Left = secondsLeft >= 1 ? $"about {Words.Seconds(secondsLeft)} left" : null,
+                    Left = secondsLeft >= 1 ? $"about {Words.RoundedSeconds(secondsLeft)} left" : null,
                 });
                 foreach (var document in await processPage(page)) sum.Add(document);
                 readCount += page.Length;

@@ -129,7 +129,7 @@ internal sealed class RestoreComparison(
         SnapshotInfo newest, DrillCandidate candidate, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var index = candidate.Index;
-        if (candidate.Count > IndexDigest.MostDocuments) await RequireDiskSpaceAsync(newest, candidate, cancellation);
+        if (candidate.DocumentCount > IndexDigest.MostDocuments) await RequireDiskSpaceAsync(newest, candidate, cancellation);
 
         // If this copy differs from the original, the snapshot may still be intact: the original may have changed since it was taken.
         var restored = await RestoreAndDigestAsync(newest, index, progress, cancellation);

@@ -23,13 +23,13 @@ public sealed partial record RestoreRequest(
     public bool IsWholeCluster => this is { Indices: [], Features: [], Prefix: "" };
 
     /// <summary>If set, only snapshots that finished before this time are considered.</summary>
-    internal DateTimeOffset? Before { get; init; }
+    internal DateTimeOffset? FinishedBefore { get; init; }
 
     /// <summary>True to first delete the existing indices and data streams that match the requested names.</summary>
     internal bool ReplacesExisting { get; init; }
 
     /// <summary>The value of <c>--restore-before</c>, formatted for the command line.</summary>
-    internal string? BeforeText => Before?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    internal string? BeforeText => FinishedBefore?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>
     /// A hash of all restore options. When an interrupted command is repeated, it uses this key to find its saved progress.
@@ -39,7 +39,7 @@ public sealed partial record RestoreRequest(
         get
         {
             var parameters = $"{Snapshot} {string.Join('+', Indices)} {string.Join('+', Features)} {Prefix} {From}";
-            if (Before is not null || ReplacesExisting) parameters += $" {BeforeText} {ReplacesExisting}";
+            if (FinishedBefore is not null || ReplacesExisting) parameters += $" {BeforeText} {ReplacesExisting}";
             return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parameters)));
         }
     }
@@ -62,12 +62,12 @@ public sealed partial record RestoreRequest(
         var featureNames = features?.Split('+') ?? [];
         var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)
         {
-            Before = before is null ? null : TimeParser.Parse(before),
+            FinishedBefore = before is null ? null : TimeParser.Parse(before),
             ReplacesExisting = replaces,
         };
 
         var problems = new List<InputProblem>();
-        if (before is not null && request.Before is null)
+        if (before is not null && request.FinishedBefore is null)
             problems.Add(new("RestoreBefore", before, "expected a time with its zone, e.g. 2027-01-31T14:05Z or 2027-01-31T15:05+01:00"));
         if (replaces && from is null)
             problems.Add(new(

@@ -19,7 +19,7 @@ internal sealed class RestoredLogins(
     Func<ClusterLogin, ElasticsearchClient> connect,
     IClock clock)
 {
-    private const string Roles = "/_security/role";
+    private const string RolesPath = "/_security/role";
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -34,7 +34,7 @@ internal sealed class RestoredLogins(
     /// </summary>
     private string SnapshotPasswordParameter => names.UserPassword("elastic-of-snapshot");
 
-    private Remedy StoreIt =>
+    private Remedy OldPasswordRemedy =>
         $"let Quorum log in with the old password: find the value that {names.ElasticPassword} had "
         + $"at the time of the snapshot ({ShellCommand.Of("aws ssm get-parameter-history")}), "
         + $"store it in the SecureString {SnapshotPasswordParameter}, then {Advice.Rerun}";
@@ -51,7 +51,7 @@ internal sealed class RestoredLogins(
                     + "Nothing was changed.",
                 $"deploy before you repeat the restore. The nodes have no working rescue login "
                 + $"(an emergency superuser that a restore does not change), and a deployment adds it if it is missing: "
-                    + $"{Advice.Deploy}\nor {StoreIt}");
+                    + $"{Advice.Deploy}\nor {OldPasswordRemedy}");
     }
 
     /// <summary>
@@ -62,7 +62,7 @@ internal sealed class RestoredLogins(
         if (await IsSecurityIndexDownAsync(cancellation)) return;
 
         _usersBeforeRestore = await ReadManagedUsersAsync(cancellation);
-        _rolesBeforeRestore = await _admin.DefinitionsAsync(Roles, cancellation) ?? [];
+        _rolesBeforeRestore = await _admin.DefinitionsAsync(RolesPath, cancellation) ?? [];
     }
 
     /// <summary>True when the security index has no primary, so that users can be neither read nor changed.</summary>
@@ -99,7 +99,7 @@ internal sealed class RestoredLogins(
 
         throw new StageException(
             "The users were restored, but Elasticsearch now rejects every password that SSM has for the user elastic.",
-            $"{StoreIt}\nif the old password is lost, reset the password and store the new one in {SnapshotPasswordParameter}. "
+            $"{OldPasswordRemedy}\nif the old password is lost, reset the password and store the new one in {SnapshotPasswordParameter}. "
                 + $"To reset it, run this on a node: elasticsearch-reset-password -u elastic");
     }
 
@@ -222,7 +222,7 @@ internal sealed class RestoredLogins(
         {
             var body = role!.DeepClone().AsObject();
             body.Remove("transient_metadata");
-            await _admin.PutOrDeleteDefinitionAsync($"{Roles}/{name}", body, cancellation);
+            await _admin.PutOrDeleteDefinitionAsync($"{RolesPath}/{name}", body, cancellation);
         }
     }
 

@@ -10,9 +10,10 @@ namespace Quorum.Stack.Company;
 
 /// <summary>A problem in the AWS account that would make a deployment fail partway.</summary>
 /// <param name="Fix">What to change, or what to ask the account's owner for.</param>
-/// <param name="Name">The <c>--allow</c> value that skips this check, for users who have solved the problem in a way that Quorum cannot
-/// detect.</param>
-internal sealed record AccountProblem(string Problem, string Fix, string? Name = null);
+/// <param name="AllowValue">
+/// The <c>--allow</c> value that skips this check, for users who have solved the problem in a way that Quorum cannot detect.
+/// </param>
+internal sealed record AccountProblem(string Problem, string Fix, string? AllowValue = null);
 
 /// <summary>Checks an externally managed VPC, KMS key or AMI before a cluster first uses it.</summary>
 internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 ec2, Func<IAmazonKeyManagementService> kms)
@@ -24,11 +25,11 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
         foreach (var (what, check) in Checks(stack, cancellation))
             incompatibilities.AddRange(await AwsFailures.OrElse(ReportNotChecked, () => AwsFailures.Classify(what, check, cancellation)));
 
-        incompatibilities.RemoveAll(problem => settings.Consent.Allows(problem.Name));
+        incompatibilities.RemoveAll(problem => settings.Consent.Allows(problem.AllowValue));
         if (incompatibilities.Count == 0) return;
 
         Remedy remedy = string.Join('\n', incompatibilities.Select(problem => problem.Fix));
-        var allowNames = incompatibilities.Select(problem => problem.Name).OfType<string>().ToList();
+        var allowNames = incompatibilities.Select(problem => problem.AllowValue).OfType<string>().ToList();
         if (allowNames.Count > 0)
             remedy = remedy.Then(
                 $"Quorum cannot detect every fix; if you have solved the problem, skip the check: "

@@ -15,12 +15,12 @@ namespace Quorum.Stack.Company;
 /// </summary>
 internal sealed class ForeignWorkloads(IAmazonEC2 ec2, ResourceGraph stack)
 {
-    private const string Name = "others-in-the-network", Permission = "ec2:DescribeNetworkInterfaces";
+    private const string AllowValue = "others-in-the-network", Permission = "ec2:DescribeNetworkInterfaces";
 
     /// <exception cref="StageException">Other workloads use the network, and the user has not overridden this check.</exception>
     public async Task RequireNoneAsync(Consent consent, CancellationToken cancellation)
     {
-        if (consent.AllowsThisRun(Name)) return;
+        if (consent.AllowsThisRun(AllowValue)) return;
 
         var workloads = await AwsFailures.Explain("The cluster's network could not be read", Permission, () => FindAsync(cancellation));
         if (workloads.Count == 0) return;
@@ -30,7 +30,7 @@ internal sealed class ForeignWorkloads(IAmazonEC2 ec2, ResourceGraph stack)
             "Nothing was deleted, because other workloads use the cluster's network. They would lose outbound access, and AWS would then "
                 + $"refuse to delete their subnet or security group:{lines}",
             $"move these workloads to another network, then {Advice.Rerun}\n"
-                + $"to delete as much as AWS allows anyway: {consent.CommandWithAllow([Name])}");
+                + $"to delete as much as AWS allows anyway: {consent.CommandWithAllow([AllowValue])}");
     }
 
     private async Task<List<string>> FindAsync(CancellationToken cancellation)

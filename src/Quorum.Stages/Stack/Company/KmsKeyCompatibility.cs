@@ -11,7 +11,7 @@ namespace Quorum.Stack.Company;
 /// <summary>Checks that externally managed KMS keys allow access to the roles and services that need them.</summary>
 internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
 {
-    private const string Name = "key-policy", AwsManagedKey = "alias/aws/ebs";
+    private const string AllowValue = "key-policy", AwsManagedKey = "alias/aws/ebs";
     private const string AutoScalingDeniedText = "Auto Scaling, so each new instance would be terminated at launch";
 
     private string AutoScalingAccessAdvice => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
@@ -25,17 +25,18 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         var problems = await CheckOrDescribeErrorAsync(key, async () =>
         {
             var policy = await PolicyOfAsync(key);
-            var ofAutoScaling = await CheckAutoScalingAsync(key, policy);
-            if (policy is null) return [.. ofAutoScaling, $"the policy of {key} cannot be checked, because another account owns the key"];
+            var autoScalingProblems = await CheckAutoScalingAsync(key, policy);
+            if (policy is null)
+                return [.. autoScalingProblems, $"the policy of {key} cannot be checked, because another account owns the key"];
 
-            var logs = KeyPermissions.Logs(config);
+            var logs = KeyPermissions.LogsStatement(config);
             var logGroup = config.Arn("logs", $"log-group:{config.LogGroup}");
             return
             [
-                .. ofAutoScaling,
+                .. autoScalingProblems,
                 .. MissingPermissions(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} cannot be used by CloudWatch Logs"),
                 .. MissingPermissions(
-                    policy, KeyPermissions.Roles(config), config.IamArn("role", "deploy"), null,
+                    policy, KeyPermissions.RolesStatement(config), config.IamArn("role", "deploy"), null,
                     $"{key} cannot be used by the cluster's roles"),
             ];
         });
@@ -43,7 +44,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
 
         var suggestedPolicy = KeyPermissions.SuggestedKeyPolicy(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
         problems.Add($"For reference, the cluster needs these statements in the key policy:{Environment.NewLine}  {suggestedPolicy}");
-        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add what the key policy lacks", Name)];
+        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add what the key policy lacks", AllowValue)];
     }
 
     /// <summary>
@@ -57,14 +58,15 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
 
         var policy = await PolicyOfAsync(arn);
         var instanceRole = config.IamArn("role", "instance");
-        if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.MissingActions(needed, instanceRole).Count == 0))
+        if (policy is not null
+            && KeyPermissions.AutoScalingStatements(config).All(needed => policy.MissingActions(needed, instanceRole).Count == 0))
             return (await CheckAutoScalingAsync(arn, policy))
-                .ConvertAll(problem => new AccountProblem(problem, AutoScalingAccessAdvice, Name));
+                .ConvertAll(problem => new AccountProblem(problem, AutoScalingAccessAdvice, AllowValue));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
         var fix = $"to have Quorum create a key for this cluster, set \"kmsKey\": \"own\" in InfraOptions; "
             + $"or, to use the account's key, set \"kmsKey\": \"{arn}\" in InfraOptions, and {AutoScalingAccessAdvice}";
-        return [new(problem, fix, Name)];
+        return [new(problem, fix, AllowValue)];
     }
 
     /// <summary>Checks the key of an encrypted AMI's snapshot, which Auto Scaling must use at each launch.</summary>
@@ -80,7 +82,9 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
             return await CheckAutoScalingAsync(arn, await PolicyOfAsync(arn));
         });
 
-        var operations = KeyPermissions.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
+        var operations = KeyPermissions.AutoScalingStatements(config)
+            .SelectMany(needed => needed.Actions)
+            .Select(action => action.Split(':')[1]);
         var createGrant = ShellCommand.Of($"aws kms create-grant --key-id {key} --region {config.Region}")
             .With(["--grantee-principal", config.AutoScalingRole, "--operations", .. operations]);
         var grantAdvice = $"have the AMI's key shared with {config.AccountId}, then: {createGrant}";
@@ -93,7 +97,8 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         var refusal = $"{key} cannot be used by {AutoScalingDeniedText}";
         List<string> problems = policy is null
             ? [refusal]
-            : [.. KeyPermissions.AutoScaling(config).SelectMany(needed => MissingPermissions(policy, needed, role, null, refusal))];
+            : [.. KeyPermissions.AutoScalingStatements(config)
+                .SelectMany(needed => MissingPermissions(policy, needed, role, null, refusal))];
         return problems.Count == 0 || await HasGrantAsync(key, role) ? [] : problems;
     }
 

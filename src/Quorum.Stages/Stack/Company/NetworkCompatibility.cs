@@ -21,11 +21,12 @@ internal static class NetworkCompatibility
 
         if (vpc.OwnerId != config.AccountId)
         {
-            var shared = $"{vpc.VpcId} is shared by the account {vpc.OwnerId}, and only its owner can associate a private hosted zone "
+            var sharedVpcProblem =
+                $"{vpc.VpcId} is shared by the account {vpc.OwnerId}, and only its owner can associate a private hosted zone "
                 + $"with the VPC. The nodes need that zone to find each other";
             var fix = $"ask for a VPC owned by the account {config.AccountId}, "
                 + "or remove \"vpcId\" from InfraOptions so that Quorum creates a VPC, and peer the two VPCs";
-            return [new(shared, fix)];
+            return [new(sharedVpcProblem, fix)];
         }
 
         var servers = await CustomDnsServersAsync(ec2, vpc, cancellation);

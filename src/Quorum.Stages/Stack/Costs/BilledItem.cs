@@ -7,7 +7,7 @@ namespace Quorum.Stack.Costs;
 internal sealed record BilledItem(string Name, int Count, IReadOnlyList<Product> Parts, bool NameStartsWithUnit = false)
 {
     /// <summary>Returns the monthly price of one unit, or null if the price of any part is unknown.</summary>
-    public decimal? UnitPrice(Prices prices) => Parts.Select(prices.Of).Aggregate((sum, price) => sum + price);
+    public decimal? UnitPrice(Prices prices) => Parts.Select(prices.PriceOf).Aggregate((sum, price) => sum + price);
 
     public decimal? Cost(Prices prices) => Count * UnitPrice(prices);
 

@@ -47,7 +47,7 @@ public static partial class BilledItems
             new("load balancer", Count("aws:lb/loadBalancer:LoadBalancer") - kibanaBalancerCount, [Product.LoadBalancer]),
             new("load balancer of Kibana", kibanaBalancerCount, [Product.ApplicationBalancer]),
             new("interface endpoint in a zone", endpoints.Sum(each => each.Texts("subnetIds").Count()), [Product.Endpoint]),
-            new("KMS key", Count("aws:kms/key:Key"), [Product.Key]),
+            new("KMS key", Count("aws:kms/key:Key"), [Product.KmsKey]),
             new("hosted zone", Count("aws:route53/zone:Zone"), [Product.HostedZone]),
             new("alarm", alarmMetrics.Count, [Product.Alarm]),
             new("custom metric", CustomMetricCount(graph, alarmMetrics), [Product.Metric]),

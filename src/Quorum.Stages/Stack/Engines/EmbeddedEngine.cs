@@ -115,8 +115,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, Emb
 
         GraphResource ApplyEdit(GraphResource resource) => resource with
         {
-            Inputs = EmbeddedDrift.WithoutTags(resource.Inputs, repair.ForgottenTags),
-            Outputs = resource.Outputs is { } savedOutputs ? EmbeddedDrift.WithoutTags(savedOutputs, repair.ForgottenTags) : null,
+            Inputs = EmbeddedDrift.WithoutTags(resource.Inputs, repair.TagsToForget),
+            Outputs = resource.Outputs is { } savedOutputs ? EmbeddedDrift.WithoutTags(savedOutputs, repair.TagsToForget) : null,
             Protect = resource.Protect || repair.ToProtect.Contains(resource.Urn),
             IsAdopted = resource.IsAdopted && !repair.VerifiedImports.Contains(resource.Urn),
         };

@@ -61,7 +61,7 @@ internal sealed record StackRepair
     public RepairNote? Note { get; init; }
 
     /// <summary>The keys of the tags to remove from the state. The tags remain on the AWS resources.</summary>
-    public IReadOnlyList<string> ForgottenTags { get; init; } = [];
+    public IReadOnlyList<string> TagsToForget { get; init; } = [];
 
     /// <summary>The URNs of the resources to protect again.</summary>
     public IReadOnlyList<string> ToProtect { get; init; } = [];

@@ -101,8 +101,8 @@ internal static class PulumiExport
 
         if (repair.ToProtect.Contains(UrnOf(resource))) resource["protect"] = true;
         if (repair.VerifiedImports.Contains(UrnOf(resource))) resource[CreatedField] = $"{now.UtcDateTime:s}Z";
-        if (resource["inputs"] is JsonObject inputs) StackTags.Remove(inputs, repair.ForgottenTags);
-        if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, repair.ForgottenTags))
+        if (resource["inputs"] is JsonObject inputs) StackTags.Remove(inputs, repair.TagsToForget);
+        if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, repair.TagsToForget))
             outputs.Remove(RawStateDeltaField);
     }
 

@@ -129,9 +129,9 @@ internal sealed class PulumiSession(QuorumSettings settings)
 
     private void RequirePassphraseIfNeeded(Func<string, string?> readVariable)
     {
-        var passphrase = settings.Infra.SecretsProvider is "" or "passphrase";
+        var usesPassphrase = settings.Infra.SecretsProvider is "" or "passphrase";
         // Pulumi Cloud manages the encryption key itself. A self-managed backend requires the passphrase to be set, even if it is empty.
-        if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => readVariable(name) is null))
+        if (usesPassphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => readVariable(name) is null))
             throw new StageException(
                 $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt the stack's secrets.",
                 StackException.MissingPassphraseRemedy);

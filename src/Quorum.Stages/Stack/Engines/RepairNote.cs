@@ -15,13 +15,13 @@ namespace Quorum.Stack.Engines;
 /// <param name="OwnTags">The tag keys to keep in the state. Any other tag that the refresh finds was added outside Quorum.</param>
 internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnlyList<string> Stale, IReadOnlyList<string> OwnTags)
 {
-    private const string Output = "quorumRepair";
+    private const string OutputName = "quorumRepair";
 
     /// <summary>Pulumi marks a secret value with this key.</summary>
     private const string SecretSignatureKey = "4dabf18193072939515e22adb298388d";
 
     public static RepairNote? ReadFrom(ResourceGraph stack) =>
-        PulumiExport.Text(stack.Outputs, Output) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
+        PulumiExport.Text(stack.Outputs, OutputName) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
 
     /// <summary>Returns the unfinished repair work that is saved in the stack, or an empty note if there is none.</summary>
     public static RepairNote ReadOrEmpty(ResourceGraph stack) => ReadFrom(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
@@ -29,9 +29,9 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     /// <summary>Stores the to-do list of a Pulumi state repair as JSON in a stack output. A null note deletes that output.</summary>
     public static void Write(JsonObject outputs, RepairNote? note)
     {
-        if (note is null) outputs.Remove(Output);
+        if (note is null) outputs.Remove(OutputName);
         else
-            outputs[Output] = JsonSerializer.Serialize(
+            outputs[OutputName] = JsonSerializer.Serialize(
                 note with { Creates = [.. note.Creates.Select(WithoutSecrets)] }, JsonFormats.Strict);
     }
 

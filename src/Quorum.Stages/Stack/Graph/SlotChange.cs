@@ -18,7 +18,7 @@ public sealed record SlotChange(
     private const string RefusalMessage = "The stack update was refused.";
     private const int MaxShardsNamed = 20;
 
-    private string Names => string.Join(", ", Leaving);
+    private string LeavingNames => string.Join(", ", Leaving);
 
     /// <exception cref="StageException">A volume would get smaller.</exception>
     public void RequireNoSmallerVolume()
@@ -65,7 +65,7 @@ public sealed record SlotChange(
         if (lost.Count == 0) return;
 
         var overflowLine = lost.Count > MaxShardsNamed ? Lines([$"and {lost.Count - MaxShardsNamed} more"]) : "";
-        var message = $"{RefusalMessage} It would delete the volumes of {Names}, "
+        var message = $"{RefusalMessage} It would delete the volumes of {LeavingNames}, "
             + $"and with them the only copies of {Words.Count(lost.Count, "shard")}:"
             + Lines(lost.Take(MaxShardsNamed))
             + overflowLine;
@@ -77,7 +77,7 @@ public sealed record SlotChange(
 
     /// <summary>Returns the error for a cluster that does not respond, in which case the change is treated as unsafe.</summary>
     public StageException Unanswered(Exception why) => new(
-        $"{RefusalMessage} It would delete the volumes of {Names}, "
+        $"{RefusalMessage} It would delete the volumes of {LeavingNames}, "
             + $"and the cluster could not be queried to check whether that is safe: {why.Message}",
         $"{KeepVolumesAdvice}\nmake the change when the cluster responds again",
         why);

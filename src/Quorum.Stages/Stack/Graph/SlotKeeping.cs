@@ -81,13 +81,13 @@ public static class SlotKeeping
             .Where(slot => !released.Allow.Contains($"{slot.Name}-data"))
             .Select(ToKeptVolume);
         var stayingSlots = declared.Slots
-            .Join(present.Slots, slot => slot.Name, slot => slot.Name, (next, now) => (next, now))
+            .Join(present.Slots, slot => slot.Name, slot => slot.Name, (wanted, current) => (wanted, current))
             .ToList();
         var kept = new KeptSlots(
             Leaving: [.. leaving],
             Volumes: [.. SlotSpec.InOrder(volumes)],
-            Seeds: StayingSlotsWhere((next, now) => now.Seed && !next.Seed && !released.Settled),
-            Targets: StayingSlotsWhere((next, now) => now.Balanced && !next.Balanced && !released.Settled),
+            Seeds: StayingSlotsWhere((wanted, current) => current.Seed && !wanted.Seed && !released.Settled),
+            Targets: StayingSlotsWhere((wanted, current) => current.Balanced && !wanted.Balanced && !released.Settled),
             NewProcessor: StayingSlotsWhere(ChangesArchitecture));
 
         var zones = new ZoneExchange(declared, present.Network);
@@ -96,13 +96,13 @@ public static class SlotKeeping
         return declared with { KeptSlots = kept.ToText() };
 
         string[] StayingSlotsWhere(Func<SlotSpec, SlotOutputs, bool> predicate) =>
-            [.. stayingSlots.Where(slot => predicate(slot.next, slot.now)).Select(slot => slot.now.Name)];
+            [.. stayingSlots.Where(slot => predicate(slot.wanted, slot.current)).Select(slot => slot.current.Name)];
 
         static SlotSpec ToKeptVolume(SlotSpec slot) => slot with { Seed = false, Balanced = false };
     }
 
-    private static bool ChangesArchitecture(SlotSpec next, SlotOutputs now) =>
-        InstanceTypes.Find(now.InstanceType)?.Arm != InstanceTypes.Find(next.InstanceType)?.Arm;
+    private static bool ChangesArchitecture(SlotSpec wanted, SlotOutputs current) =>
+        InstanceTypes.Find(current.InstanceType)?.Arm != InstanceTypes.Find(wanted.InstanceType)?.Arm;
 
     private static void RequireWithinSlotLimit(int declaredCount, int leavingCount)
     {

@@ -9,7 +9,7 @@ namespace Quorum.Status.Checks;
 /// <summary>Smoke checks for the elected master, the voting configuration, and temporary settings left by an interrupted run.</summary>
 internal static class CoordinationChecks
 {
-    private const string Enable = "cluster.routing.allocation.enable";
+    private const string AllocationEnable = "cluster.routing.allocation.enable";
 
     private static string DeployToClearAdvice => $"An interrupted run left this behind. To clear it, run {Advice.Deploy}";
 
@@ -69,7 +69,8 @@ internal static class CoordinationChecks
         const string exclude = ElasticsearchClient.ExcludedNames;
         var drained = string.Join(',', RemovalMarks.OwnNames((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
         List<string> leftovers = [];
-        if (settings.Persistent.GetValueOrDefault(Enable) == "primaries") leftovers.Add($"persistent {Enable} = primaries");
+        if (settings.Persistent.GetValueOrDefault(AllocationEnable) == "primaries")
+            leftovers.Add($"persistent {AllocationEnable} = primaries");
         if (drained.Length > 0) leftovers.Add($"{exclude} = {drained}");
         var routing = settings.Persistent.Keys.Union(settings.Transient.Keys)
             .Where(name => name.StartsWith("cluster.routing.", StringComparison.Ordinal));

@@ -12,8 +12,8 @@ namespace Quorum.Status.Checks;
 /// <summary>Smoke checks for cluster health, the spread of shard copies across zones, and free disk space.</summary>
 internal static class DataChecks
 {
-    private const string Attributes = "cluster.routing.allocation.awareness.attributes";
-    private const string Forced = "cluster.routing.allocation.awareness.force.zone.values";
+    private const string AwarenessSetting = "cluster.routing.allocation.awareness.attributes";
+    private const string ForcedZonesSetting = "cluster.routing.allocation.awareness.force.zone.values";
     private const int MaxShardsShown = 5;
 
     public static SmokeCheck[] All =>
@@ -33,7 +33,7 @@ internal static class DataChecks
                 || copies.GroupBy(copy => copy.ShardName).Any(shard => shard.Count() > 1 && ZoneCount(shard, seen.Zones) < 2),
         },
         new("allocation-awareness",
-            $"Every node must set {Attributes} to zone and list all zones in {Forced}. "
+            $"Every node must set {AwarenessSetting} to zone and list all zones in {ForcedZonesSetting}. "
                 + $"Quorum sets both in the task definition. Remove any cluster setting that overrides them, then run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => seen.Settings.Judge(settings => Awareness(nodes, settings, expected)))),
         new("disk-below-low-watermark",
@@ -114,9 +114,10 @@ internal static class DataChecks
         var problems = new List<string>();
         foreach (var node in nodes)
         {
-            if (!SettingValues(node, Attributes).Contains("zone")) problems.Add($"{node.Name}: {Attributes} does not include zone");
-            var missing = zones.Except(SettingValues(node, Forced)).ToList();
-            if (missing.Count > 0) problems.Add($"{node.Name}: {Forced} lacks {string.Join(", ", missing)}");
+            if (!SettingValues(node, AwarenessSetting).Contains("zone"))
+                problems.Add($"{node.Name}: {AwarenessSetting} does not include zone");
+            var missing = zones.Except(SettingValues(node, ForcedZonesSetting)).ToList();
+            if (missing.Count > 0) problems.Add($"{node.Name}: {ForcedZonesSetting} lacks {string.Join(", ", missing)}");
         }
         return Of(problems, $"awareness by zone is forced across {string.Join(", ", zones)}");
 

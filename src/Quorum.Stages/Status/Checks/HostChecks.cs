@@ -52,7 +52,7 @@ internal static class HostChecks
                 ? Fail("no snapshot repository is registered")
                 : seen.Snapshots.Judge(_ => SnapshotsInTime(SnapshotAge.Of(seen, expected.Snapshots)))))
         {
-            Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null || seen.UnreadRepositories.Count > 0,
+            Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null || seen.RepositoryErrors.Count > 0,
         },
         new("health-report",
             $"To see the complete report, run {Advice.To("Curl", "/_health_report")}",

@@ -54,13 +54,13 @@ public sealed record SmokeObservation
     public required Reading<IReadOnlyList<SnapshotInfo>> Snapshots { get; init; }
 
     /// <summary>The read error of each repository whose snapshots are missing from <see cref="Snapshots"/>, by repository name.</summary>
-    internal IReadOnlyDictionary<string, string> UnreadRepositories { get; init; } = new Dictionary<string, string>();
+    internal IReadOnlyDictionary<string, string> RepositoryErrors { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The certificates for which the nodes have a private key. Empty if the cluster uses plain HTTP.</summary>
     public required Reading<IReadOnlyList<CertificateInfo>> Certificates { get; init; }
 
     /// <summary>For each node address, the subjects of the certificates that have no private key, such as trusted CAs.</summary>
-    internal IReadOnlyDictionary<string, string[]> Trusted { get; init; } = new Dictionary<string, string[]>();
+    internal IReadOnlyDictionary<string, string[]> TrustedSubjects { get; init; } = new Dictionary<string, string[]>();
 
     /// <summary>
     /// Maps each node name to its zone, or to an empty string if it has none. If two nodes share a name, the first node is used.
@@ -146,10 +146,10 @@ public sealed record SmokeObservation
         var pending = TryAsync(client.OldestPendingTaskAsync(cancellation)!);
         var report = TryAsync(client.HealthReportAsync(cancellation));
         var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
-        var failedReading = new Dictionary<string, string>();
-        var snapshots = TryAsync(SnapshotsAsync(client, failedReading, cancellation)!);
-        var trusted = new Dictionary<string, string[]>();
-        var certificates = ReadFromNodeAsync(CertificatesAsync(client, tls, trusted, cancellation));
+        var repositoryErrors = new Dictionary<string, string>();
+        var snapshots = TryAsync(SnapshotsAsync(client, repositoryErrors, cancellation)!);
+        var trustedSubjects = new Dictionary<string, string[]>();
+        var certificates = ReadFromNodeAsync(CertificatesAsync(client, tls, trustedSubjects, cancellation));
         var seen = new SmokeObservation
         {
             At = now,
@@ -167,9 +167,9 @@ public sealed record SmokeObservation
             HealthReport = await report,
             Repositories = await repositories,
             Snapshots = await snapshots,
-            UnreadRepositories = failedReading,
+            RepositoryErrors = repositoryErrors,
             Certificates = await certificates,
-            Trusted = trusted,
+            TrustedSubjects = trustedSubjects,
         };
         if (seen.Settings.Value is { } clusterSettings)
             seen = seen with { Settings = clusterSettings.ForNode(seen.Nodes.Value ?? [], seen.Master.Value) };
@@ -257,9 +257,9 @@ public sealed record SmokeObservation
         return [.. (indices.Value ?? []).Where(index => index.IsMounted).Select(index => index.Name)];
     }
 
-    /// <param name="failedReading">Receives the entries for <see cref="UnreadRepositories"/>.</param>
+    /// <param name="repositoryErrors">Receives the entries for <see cref="RepositoryErrors"/>.</param>
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
-        ElasticsearchClient client, Dictionary<string, string> failedReading, CancellationToken cancellation)
+        ElasticsearchClient client, Dictionary<string, string> repositoryErrors, CancellationToken cancellation)
     {
         // Request the snapshots of Quorum's repository without waiting to learn whether it exists. This saves a round trip, because
         // concurrent requests share one SSM RunCommand on the bastion.
@@ -272,7 +272,7 @@ public sealed record SmokeObservation
         {
             var recent = await (repository.Name == RepositoryGoal.DefaultName ? defaultRepoRead : RecentAsync(repository.Name));
             all.AddRange(recent.Value ?? []);
-            if (recent.Error is { } why) failedReading[repository.Name] = why;
+            if (recent.Error is { } why) repositoryErrors[repository.Name] = why;
         }
 
         return all;
@@ -280,16 +280,16 @@ public sealed record SmokeObservation
         Task<Reading<List<SnapshotInfo>>> RecentAsync(string name) => TryAsync(FullSnapshots.ReadRecentAsync(client, name, cancellation)!);
     }
 
-    /// <param name="trusted">Receives the entries for <see cref="Trusted"/>.</param>
+    /// <param name="trustedSubjects">Receives the entries for <see cref="TrustedSubjects"/>.</param>
     private static async Task<IReadOnlyList<CertificateInfo>?> CertificatesAsync(
-        ElasticsearchClient client, bool tls, Dictionary<string, string[]> trusted, CancellationToken cancellation)
+        ElasticsearchClient client, bool tls, Dictionary<string, string[]> trustedSubjects, CancellationToken cancellation)
     {
         if (!tls) return [];
         var all = new List<CertificateInfo>();
         foreach (var (node, read) in client.Nodes.Select(node => (node, client.Only(node).CertificatesAsync(cancellation))).ToList())
         {
             if (await read is not { } certificates) return null;
-            trusted[node.Authority] = [.. certificates.Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn)];
+            trustedSubjects[node.Authority] = [.. certificates.Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn)];
             all.AddRange(
                 from certificate in certificates
                 where certificate.HasPrivateKey

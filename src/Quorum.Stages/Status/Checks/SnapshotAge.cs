@@ -47,7 +47,7 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
         var name = Words.List(repositories);
         if (seen.Repositories.Value!.All(each => !repositories.Contains(each.Name)))
             return new(name, false, $"repository {name} is not registered");
-        if (seen.UnreadRepositories.TryGetValue(name, out var why)) return new(name, false, $"repository {name} cannot be read: {why}");
+        if (seen.RepositoryErrors.TryGetValue(name, out var why)) return new(name, false, $"repository {name} cannot be read: {why}");
 
         var snapshots = seen.Snapshots.Value!.Where(snapshot => repositories.Contains(snapshot.Repository)).ToList();
         var newest = seen.Shards.Value is null

@@ -21,7 +21,7 @@ public sealed class SessionTunnelTests : IDisposable
     private readonly List<string> _terminated = [];
     private readonly List<AmazonWebServiceRequest> _requests = [];
     private readonly List<StubProgram> _plugins = [];
-    private StubCall? _session;
+    private StubCall? _sessionCall;
 
     [Fact]
     public async Task Tunnel_Opened_TokenIsInTheEnvironmentAndInNoArgument()
@@ -32,16 +32,16 @@ public sealed class SessionTunnelTests : IDisposable
             call.Hang();
         });
 
-        Assert.Empty(await ChooseAsync(plugin));
+        Assert.Empty(await ProbeTwiceAsync(plugin));
 
         Assert.Equal(2, _requests.Count);
         Assert.Empty(_requests.SelectMany(ApiModel.Of("ssm").Problems));
-        var arguments = _session!.Arguments;
+        var arguments = _sessionCall!.Arguments;
         Assert.Equal(["AWS_SSM_START_SESSION_RESPONSE", "eu-west-1", "StartSession", ""], arguments[..4]);
         Assert.DoesNotContain(arguments, argument => argument.Contains("planted", StringComparison.Ordinal));
         Assert.Equal(
             $$"""{"SessionId":"s-1","TokenValue":"{{Token}}","StreamUrl":"{{Stream}}"}""",
-            _session.Variables["AWS_SSM_START_SESSION_RESPONSE"]);
+            _sessionCall.Variables["AWS_SSM_START_SESSION_RESPONSE"]);
         Assert.Equal(["s-1"], _terminated);
     }
 
@@ -49,7 +49,7 @@ public sealed class SessionTunnelTests : IDisposable
     public async Task Tunnel_PluginExitsBeforeThePortIsOpen_ReportsWhyWithoutTheTokenAndTerminatesTheSession()
     {
         var plugin = Plugin(call => call.Fail(4, $"cannot use {call.Variables["AWS_SSM_START_SESSION_RESPONSE"]}"));
-        var why = Assert.Single(await ChooseAsync(plugin));
+        var why = Assert.Single(await ProbeTwiceAsync(plugin));
         Assert.Contains("session-manager-plugin exited with code 4 before its port was open: cannot use", why, StringComparison.Ordinal);
         Assert.DoesNotContain("planted", why, StringComparison.Ordinal);
         Assert.Equal(["s-1"], _terminated);
@@ -64,10 +64,10 @@ public sealed class SessionTunnelTests : IDisposable
                 "Requests to the cluster use SSM RunCommand, which is slower than a tunnel. No tunnel could be opened: "
                     + "session-manager-plugin (1.2.764.0 or newer) is not installed",
             ],
-            await ChooseAsync(null));
-        Assert.Contains("q-tunnel is missing", Assert.Single(await ChooseAsync(Plugin(), new InvalidDocumentException("none"))));
-        Assert.Contains("not call ssm:StartSession with the SSM document q-tunnel", Assert.Single(await ChooseAsync(Plugin(), denied)));
-        Assert.Null(_session);
+            await ProbeTwiceAsync(null));
+        Assert.Contains("q-tunnel is missing", Assert.Single(await ProbeTwiceAsync(Plugin(), new InvalidDocumentException("none"))));
+        Assert.Contains("not call ssm:StartSession with the SSM document q-tunnel", Assert.Single(await ProbeTwiceAsync(Plugin(), denied)));
+        Assert.Null(_sessionCall);
     }
 
     [Theory]
@@ -155,7 +155,7 @@ public sealed class SessionTunnelTests : IDisposable
                 return;
             }
 
-            _session = call;
+            _sessionCall = call;
             behavior?.Invoke(call);
         });
         _plugins.Add(plugin);
@@ -163,7 +163,7 @@ public sealed class SessionTunnelTests : IDisposable
     }
 
     /// <returns>The messages that were printed.</returns>
-    private async Task<List<string>> ChooseAsync(SessionPlugin? plugin, Exception? refusal = null)
+    private async Task<List<string>> ProbeTwiceAsync(SessionPlugin? plugin, Exception? refusal = null)
     {
         var messages = new List<string>();
         using var tunnels = Tunnels(plugin, Ssm(refusal), out _, TimeSpan.FromMinutes(1));

@@ -20,13 +20,14 @@ public sealed class ClusterSettingsTests
         var defaults = new Dictionary<string, string> { [LowSetting] = onResponder ?? "85%", [$"{LowSetting}.max_headroom"] = "200GB" };
         NodeInfo[] nodes = [Node("responding", onResponder), Node("master", onMaster)];
 
-        var settings = new ClusterSettings(With(persistent), With(transient), defaults).ForNode(nodes, "master");
+        var settings = new ClusterSettings(SettingsWith(persistent), SettingsWith(transient), defaults).ForNode(nodes, "master");
 
         Assert.Equal(expectedFraction, DiskWatermark.Low(settings).ShareOn(new("large", 4000L << 30)), precision: 3);
         Assert.NotEqual("80%", settings.Effective(LowSetting));
     }
 
-    private static NodeInfo Node(string name, string? watermark) => new() { Id = name, Name = name, Settings = With(watermark) };
+    private static NodeInfo Node(string name, string? watermark) => new() { Id = name, Name = name, Settings = SettingsWith(watermark) };
 
-    private static Dictionary<string, string> With(string? watermark) => watermark is null ? [] : new() { [LowSetting] = watermark };
+    private static Dictionary<string, string> SettingsWith(string? watermark) =>
+        watermark is null ? [] : new() { [LowSetting] = watermark };
 }

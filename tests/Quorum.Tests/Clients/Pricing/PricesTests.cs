@@ -53,7 +53,7 @@ public sealed class PricesTests : IDisposable
         var offer = $"{ApiModel.Example("pricing", "GetProducts")["output"]!["PriceList"]![0]}";
         var product = Product.VolumeGiB with { UsageType = "EBS:VolumeUsage.piops" };
 
-        Assert.Equal(0.138m, (await QueryAsync(new(offer), product)).Of(product));
+        Assert.Equal(0.138m, (await QueryAsync(new(offer), product)).PriceOf(product));
     }
 
     [Fact]
@@ -70,13 +70,13 @@ public sealed class PricesTests : IDisposable
             Offer("EU-BoxUsage:r7g.large", "Hrs", ("0", "0.2")));
         Product[] products =
         [
-            Product.LoadBalancer, Product.VolumeThroughput, Product.Metric, Product.Key,
+            Product.LoadBalancer, Product.VolumeThroughput, Product.Metric, Product.KmsKey,
             Product.HostedZone, Product.Instance("r7g.large")
         ];
 
         var prices = await QueryAsync(list, products);
 
-        Assert.Equal([14.6m, 0.05m, 0.31m, 1.5m, 0.6m, 146m], products.Select(prices.Of));
+        Assert.Equal([14.6m, 0.05m, 0.31m, 1.5m, 0.6m, 146m], products.Select(prices.PriceOf));
         Assert.Equal((Region, "AWS's Price List as of 2026-09-01"), (prices.Region, prices.Source));
     }
 
@@ -88,9 +88,9 @@ public sealed class PricesTests : IDisposable
     {
         var offers = listedPrices.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(usd => Offer("KMS-Keys", "Keys", ("0", usd)));
 
-        var prices = await QueryAsync(new([Gp3, .. offers]), Product.Key, Product.VolumeGiB);
+        var prices = await QueryAsync(new([Gp3, .. offers]), Product.KmsKey, Product.VolumeGiB);
 
-        Assert.Equal((null, 0.0928m), (prices.Of(Product.Key), prices.Of(Product.VolumeGiB)));
+        Assert.Equal((null, 0.0928m), (prices.PriceOf(Product.KmsKey), prices.PriceOf(Product.VolumeGiB)));
     }
 
     [Theory]
@@ -103,7 +103,7 @@ public sealed class PricesTests : IDisposable
     {
         using var list = new FakePriceList();
 
-        await Prices.ForAsync(Settings with { Region = region }, _clock, [Product.Key], default, handlerOverride: list);
+        await Prices.ForAsync(Settings with { Region = region }, _clock, [Product.KmsKey], default, handlerOverride: list);
 
         Assert.Equal(host, list.Requests.SingleOrDefault().Request?.RequestUri!.Host);
     }
@@ -113,9 +113,9 @@ public sealed class PricesTests : IDisposable
     {
         using var list = new FakePriceList();
 
-        await Prices.ForAsync(Settings with { Cloud = CloudKind.Local }, _clock, [Product.Key], default, handlerOverride: list);
+        await Prices.ForAsync(Settings with { Cloud = CloudKind.Local }, _clock, [Product.KmsKey], default, handlerOverride: list);
         await Prices.ForAsync(
-            Settings with { AwsEndpoint = new("http://127.0.0.1:1") }, _clock, [Product.Key], default, handlerOverride: list);
+            Settings with { AwsEndpoint = new("http://127.0.0.1:1") }, _clock, [Product.KmsKey], default, handlerOverride: list);
 
         Assert.Equal("http://127.0.0.1:1/", $"{Assert.Single(list.Requests).Request.RequestUri}");
     }
@@ -129,7 +129,7 @@ public sealed class PricesTests : IDisposable
     {
         var prices = await QueryAsync(RespondingWith((HttpStatusCode)status, answer), Product.VolumeGiB);
 
-        Assert.Equal((0.08m, "us-east-1"), (prices.Of(Product.VolumeGiB), prices.Region));
+        Assert.Equal((0.08m, "us-east-1"), (prices.PriceOf(Product.VolumeGiB), prices.Region));
         Assert.Equal($"{FallbackSource} (pricing:GetProducts: {why})", prices.Source);
     }
 
@@ -149,14 +149,14 @@ public sealed class PricesTests : IDisposable
         using var unusedApi = new FakePriceList();
 
         var cached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB], default, "no account", unusedApi);
-        var notCached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB, Product.Key], default, "no account", unusedApi);
+        var notCached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB, Product.KmsKey], default, "no account", unusedApi);
         _clock.Now += TimeSpan.FromDays(1);
         var renewed = await QueryAsync(new(Gp3.Replace("0.0928", "0.1", StringComparison.Ordinal)), Product.VolumeGiB);
 
         Assert.Empty(unusedApi.Requests);
-        Assert.Equal((0.0928m, "AWS's Price List as of 2026-09-01"), (cached.Of(Product.VolumeGiB), cached.Source));
+        Assert.Equal((0.0928m, "AWS's Price List as of 2026-09-01"), (cached.PriceOf(Product.VolumeGiB), cached.Source));
         Assert.Equal($"{FallbackSource} (no account)", notCached.Source);
-        Assert.Equal((0.1m, "AWS's Price List as of 2026-09-08"), (renewed.Of(Product.VolumeGiB), renewed.Source));
+        Assert.Equal((0.1m, "AWS's Price List as of 2026-09-08"), (renewed.PriceOf(Product.VolumeGiB), renewed.Source));
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class PricesTests : IDisposable
         for (var round = 0; round < 500; round++)
         {
             await File.WriteAllTextAsync(cache, Damage(cached));
-            Assert.True((await QueryAsync(new(Damage(Gp3)), Product.VolumeGiB)).Of(Product.VolumeGiB) is null or > 0);
+            Assert.True((await QueryAsync(new(Damage(Gp3)), Product.VolumeGiB)).PriceOf(Product.VolumeGiB) is null or > 0);
         }
     }
 
@@ -185,7 +185,7 @@ public sealed class PricesTests : IDisposable
 
         var prices = await QueryAsync(new(Offer("LoadBalancerUsage", "Hrs", ("0", "2"))), Product.ApplicationBalancer);
 
-        Assert.Equal((730m, 1460m), (prices.Of(Product.LoadBalancer), prices.Of(Product.ApplicationBalancer)));
+        Assert.Equal((730m, 1460m), (prices.PriceOf(Product.LoadBalancer), prices.PriceOf(Product.ApplicationBalancer)));
     }
 
     [Fact]
@@ -194,8 +194,8 @@ public sealed class PricesTests : IDisposable
         var accepted = InstanceTypes.Instead("")["a type from the families ".Length..]
             .Split(", e.g.")[0].Split([", ", " or "], StringSplitOptions.None);
 
-        Assert.All(accepted, family => Assert.True(Prices.BuiltIn.Of(Product.Instance($"{family}.xlarge")) > 0, family));
-        Assert.Null(Prices.BuiltIn.Of(Product.Instance("x2idn.large")));
+        Assert.All(accepted, family => Assert.True(Prices.BuiltIn.PriceOf(Product.Instance($"{family}.xlarge")) > 0, family));
+        Assert.Null(Prices.BuiltIn.PriceOf(Product.Instance("x2idn.large")));
     }
 
     private Task<Prices> QueryAsync(FakePriceList list, params Product[] products) =>

@@ -63,7 +63,7 @@ internal static class MoveTests
             }
         })
         {
-            PlantedWarning = expectedDeprecation,
+            ExpectedDeprecation = expectedDeprecation,
         };
 
     private static async Task<EndToEndResult> WithOldNodeAsync(

@@ -65,7 +65,7 @@ internal static partial class ShipperEndToEnd
             await lab.MustAsync("Snapshot");
             await logs.LoseAShardOfAsync(index);
 
-            var writer = Assert.Single(await WriterProperty.RequireAsync(lab, logs.Restore, name));
+            var writer = Assert.Single(await WriterProperty.RequireAsync(lab, logs.RestoreCommand, name));
 
             await AddReplicasAsync(lab, name);
             Assert.Equal(LogSeries.LinesInAnIndex + writer.Accepted.Count, (int)(await lab.GetAsync($"/{name}/_count"))["count"]!);

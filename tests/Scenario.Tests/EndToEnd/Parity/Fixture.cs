@@ -12,7 +12,10 @@ internal sealed class Fixture(Comparison comparison)
     /// <summary>An index of the application <c>parity</c>.</summary>
     public const string AppIndex = "parity-own";
 
-    public const string ForeignIndex = "foreign-parity", Dotted = ".dotted-parity", Hidden = "hidden-parity", QuorumIndex = "quorum-parity";
+    public const string ForeignIndex = "foreign-parity",
+        DottedIndex = ".dotted-parity",
+        HiddenIndex = "hidden-parity",
+        QuorumIndex = "quorum-parity";
 
     /// <summary>An index of the application that does not exist until somebody writes to it.</summary>
     public const string AbsentIndex = "parity-absent";
@@ -20,9 +23,9 @@ internal sealed class Fixture(Comparison comparison)
     /// <summary>The name of the user, role, template or other resource that the test requests read, change and delete.</summary>
     public const string ResourceName = "parity-thing";
 
-    private const string SharedUser = "parity-actor", Keys = "/_security/api_key";
+    private const string SharedUser = "parity-actor", ApiKeyPath = "/_security/api_key";
 
-    public static readonly string[] Indices = [AppIndex, ForeignIndex, Dotted, Hidden, QuorumIndex];
+    public static readonly string[] Indices = [AppIndex, ForeignIndex, DottedIndex, HiddenIndex, QuorumIndex];
 
     private readonly HashSet<string> _cleanupPaths = [];
 
@@ -37,7 +40,7 @@ internal sealed class Fixture(Comparison comparison)
     {
         foreach (var index in Indices)
         {
-            var settings = new { number_of_replicas = 0, hidden = index == Hidden };
+            var settings = new { number_of_replicas = 0, hidden = index == HiddenIndex };
             await CreateAsync($"/{index}", new { settings });
             await comparison.ArrangeAsync(new("PUT", $"/{index}/_doc/1?refresh=true", "{}"));
         }
@@ -75,7 +78,7 @@ internal sealed class Fixture(Comparison comparison)
     public async Task<Login> CreateApiKeyAsync(Login owner, JsonNode role)
     {
         var body = JsonSerializer.Serialize(new { name = ResourceName, role_descriptors = new { parity = role } });
-        var created = await comparison.CompareAsync(owner, new("PUT", Keys, body));
+        var created = await comparison.CompareAsync(owner, new("PUT", ApiKeyPath, body));
         GuaranteeViolatedException.Require(created.Real.IsSuccess && created.Simulated.IsSuccess, $"no key was made: {created}");
         return new($"a key of {owner}", $"ApiKey {created.Real.Field("encoded")}", $"ApiKey {created.Simulated.Field("encoded")}");
     }
@@ -101,7 +104,7 @@ internal sealed class Fixture(Comparison comparison)
     public async Task RemoveAsync()
     {
         foreach (var target in _cleanupPaths) await comparison.RemoveAsync(target);
-        await comparison.ArrangeAsync(new("DELETE", Keys, """{"name":"parity*"}"""));
+        await comparison.ArrangeAsync(new("DELETE", ApiKeyPath, """{"name":"parity*"}"""));
     }
 
     private async Task CreateAsync(string target, object body)

@@ -37,7 +37,7 @@ internal static class ParityTests
 
         using var real = await NodeConnection.OpenAsync(lab);
         using var simulated = await NodeConnection.OpenAsync(simulatedLab);
-        var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
+        var superuser = new Login("elastic", real.SuperuserAuthHeader, simulated.SuperuserAuthHeader);
         var comparison = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
 
         var routes = (await RoutesAsync(simulatedLab)).Where(routeFilter);
@@ -61,8 +61,8 @@ internal static class ParityTests
     }
 
     /// <param name="Http">A client without credentials. Each request sets its own.</param>
-    /// <param name="Superuser">The <c>Authorization</c> header for the user <c>elastic</c>.</param>
-    private sealed record NodeConnection(HttpMessageInvoker Http, Uri Node, string Superuser) : IDisposable
+    /// <param name="SuperuserAuthHeader">The <c>Authorization</c> header for the user <c>elastic</c>.</param>
+    private sealed record NodeConnection(HttpMessageInvoker Http, Uri Node, string SuperuserAuthHeader) : IDisposable
     {
         public static async Task<NodeConnection> OpenAsync(Lab lab)
         {

@@ -164,7 +164,7 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
             var put = await comparison.CompareAsync(comparison.Superuser, Put($"{Roles}/{name}", role, pattern));
             if (!put.Real.IsSuccess || !put.Simulated.IsSuccess) continue;
 
-            foreach (var index in new[] { "*", Fixture.AppIndex, Fixture.Dotted, ".tasks" })
+            foreach (var index in new[] { "*", Fixture.AppIndex, Fixture.DottedIndex, ".tasks" })
                 await comparison.CompareAsync(user, new("GET", $"/{index}/_search?size=100") { Note = $"may read {pattern}" });
         }
     }
@@ -174,7 +174,7 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
         Request[] requests =
         [
             Health, new("GET", "/_index_template"), new("GET", "/_snapshot"), new("GET", "/_ingest/pipeline/parity-none"),
-            new("GET", "/*parity*/_settings"), new("GET", $"/{Fixture.AppIndex}/_count"), new("GET", $"/{Fixture.Dotted}/_count"),
+            new("GET", "/*parity*/_settings"), new("GET", $"/{Fixture.AppIndex}/_count"), new("GET", $"/{Fixture.DottedIndex}/_count"),
         ];
 
         var listed = await comparison.ArrangeAsync(new("GET", Roles));

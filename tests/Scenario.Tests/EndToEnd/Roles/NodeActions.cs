@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.EndToEnd.Roles;
 
 /// <summary>An Elasticsearch action, which is the smallest operation that a role can allow.</summary>
 /// <param name="Privileges">The named privileges that grant it.</param>
-internal sealed record NodeAction(string Name, bool IsOfCluster, IReadOnlyList<string> Privileges);
+internal sealed record NodeAction(string Name, bool IsClusterAction, IReadOnlyList<string> Privileges);
 
 /// <summary>Lists every action that a cluster's nodes know, by running <c>ListActions.java</c> in their image.</summary>
 internal static class NodeActions
@@ -31,7 +31,7 @@ internal static class NodeActions
         var actions = output.Split('\n')
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Where(words => words is ["action", _, _, ..])
-            .Select(words => new NodeAction(words[2], IsOfCluster: words[1] == "cluster", words[3..]))
+            .Select(words => new NodeAction(words[2], IsClusterAction: words[1] == "cluster", words[3..]))
             .ToList();
         Require(actions.Count >= MinActions, $"only {actions.Count} actions were found in the nodes' image: {errors}");
         return actions;

@@ -58,8 +58,8 @@ internal static class RoleActionTests
 
     private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<RoleUser> roleUsers, IReadOnlyList<NodeAction> actions)
     {
-        var clusterActions = actions.Where(action => action.IsOfCluster).ToList();
-        var indexActions = actions.Where(action => !action.IsOfCluster).ToList();
+        var clusterActions = actions.Where(action => action.IsClusterAction).ToList();
+        var indexActions = actions.Where(action => !action.IsClusterAction).ToList();
         var grants = new List<Grant>();
         foreach (var roleUser in roleUsers)
         {

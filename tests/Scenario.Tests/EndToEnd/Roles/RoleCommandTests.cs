@@ -21,7 +21,7 @@ internal static partial class RoleCommandTests
     private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
-        node.Leftovers.Add("/sonnets");
+        node.CleanupPaths.Add("/sonnets");
         await node.MustSendAsync(UserRequests.Superuser, """PUT /sonnets/_doc/18?refresh {"line":1}""");
         var folder = Path.Combine(lab.Root, "cluster");
         foreach (var (path, text) in ClusterFiles) lab.Copy.Write($"cluster/{path}", text);

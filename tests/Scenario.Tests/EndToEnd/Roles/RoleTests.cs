@@ -29,7 +29,7 @@ internal static partial class RoleTests
     private static async Task<EndToEndResult> SmokeAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
-        node.Leftovers.Add("/billing-1");
+        node.CleanupPaths.Add("/billing-1");
         await node.MustSendAsync(UserRequests.Superuser, """PUT /billing-1/_doc/1?refresh {"iban":"DE02-private"}""");
         var smoke = await node.UserAsync(ClusterUse.Smoke);
         var metrics = await node.UserAsync(ClusterUse.Metrics);
@@ -56,7 +56,8 @@ internal static partial class RoleTests
     private static async Task<EndToEndResult> ApplicationAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
-        node.Leftovers.AddRange(["/store-1", "/store-2", "/store-3", "/billing-3", "/billing-4", "/billing-5", "/billing-6", "/billing-7"]);
+        node.CleanupPaths.AddRange(
+            ["/store-1", "/store-2", "/store-3", "/billing-3", "/billing-4", "/billing-5", "/billing-6", "/billing-7"]);
         var storeUser = await node.UserAsync(Account.Application("store"));
 
         string[] commonRequests =
@@ -97,7 +98,7 @@ internal static partial class RoleTests
     private static async Task<EndToEndResult> DeployAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
-        node.Leftovers.AddRange(
+        node.CleanupPaths.AddRange(
             ["/quorum-x-1", "/billing-2", "/billing-3", "/_index_template/x", "/_component_template/x", "/_ingest/pipeline/x"]);
         await node.MustSendAsync(
             UserRequests.Superuser, """PUT /quorum-x-1 {"aliases":{"quorum-y":{}},"settings":{"index.blocks.write":true}}""");

@@ -22,7 +22,7 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
     private readonly List<string> _accounts = [];
 
     /// <summary>The API paths of resources to delete after the test, if they exist.</summary>
-    public List<string> Leftovers { get; } = [];
+    public List<string> CleanupPaths { get; } = [];
 
     public static async Task<UserRequests> OpenAsync(Lab lab)
     {
@@ -90,7 +90,7 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var path in Leftovers) await SendAsync(Superuser, $"DELETE {path}");
+        foreach (var path in CleanupPaths) await SendAsync(Superuser, $"DELETE {path}");
 
         var accounts = await AccountsAsync();
         foreach (var account in _accounts.Distinct()) await accounts.RemoveAsync(account, lab.Cancellation);

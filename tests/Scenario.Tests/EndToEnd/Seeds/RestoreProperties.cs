@@ -32,7 +32,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     public async Task CheckFinalStateAsync(BusyClient writer)
     {
         var indexStates = await client.IndexStatesAsync(history.NameMarker);
-        foreach (var (name, before) in history.BeforeLoss)
+        foreach (var (name, before) in history.ContentsBeforeLoss)
         {
             if (!indexStates.TryGetValue(name, out var state))
             {
@@ -40,7 +40,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
                 continue;
             }
 
-            if (history.Closed.Contains(name) != (state == "close"))
+            if (history.ClosedIndices.Contains(name) != (state == "close"))
                 Violations.Add($"property 1: {name} is now in the state {state}");
             if (state == "close") await client.SendAsync("POST", $"/{name}/_open");
 
@@ -57,7 +57,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
         var refillSnapshots = snapshots.Select(each => $"{each!["snapshot"]}")
             .Where(name => name.Contains("refill", StringComparison.Ordinal));
-        foreach (var name in indexStates.Keys.Except(history.BeforeLoss.Keys)
+        foreach (var name in indexStates.Keys.Except(history.ContentsBeforeLoss.Keys)
             .Except(_restoredCopies)
             .Where(IsUnexpectedIndex)
             .Concat(refillSnapshots))
@@ -76,7 +76,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
                 history.RecoverableContents[deletedIndex].Content(shard),
                 restored.Content(shard));
 
-        foreach (var (name, before) in history.BeforeLoss.Where(index => index.Key != deletedIndex))
+        foreach (var (name, before) in history.ContentsBeforeLoss.Where(index => index.Key != deletedIndex))
         {
             var aliases = before.Definition["aliases"]!.AsObject();
             Compare($"property 4: of {name},", aliases, (await IndexContents.DefinitionAsync(client, name))["aliases"]);
@@ -99,7 +99,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     {
         if (!index.StartsWith(".ds-", StringComparison.Ordinal)) return true;
 
-        var earlier = history.BeforeLoss.Keys.Where(name => history.OwnerOf(name) == history.OwnerOf(index)).ToList();
+        var earlier = history.ContentsBeforeLoss.Keys.Where(name => history.OwnerOf(name) == history.OwnerOf(index)).ToList();
         var writeIndex = earlier.Max(StringComparer.Ordinal);
         var wasDamaged = lostShards.Exists(shard => shard.StartsWith($"{writeIndex}[", StringComparison.Ordinal));
         return !wasDamaged || !index.EndsWith($"-{earlier.Count + 1:D6}", StringComparison.Ordinal);
@@ -110,7 +110,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         var label = $"{name}[{shard}]";
         if (!lostShards.Contains(label))
         {
-            Compare($"property 1: in the surviving {label},", history.BeforeLoss[name].Content(shard), after.Content(shard));
+            Compare($"property 1: in the surviving {label},", history.ContentsBeforeLoss[name].Content(shard), after.Content(shard));
             return;
         }
 
@@ -156,7 +156,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     {
         const string uuidFilter = "filter_path=*.settings.index.uuid,*.settings.index.history";
         var settings = await client.GetAsync($"/*{history.NameMarker}*/_settings?expand_wildcards=all&{uuidFilter}");
-        var identities = history.BeforeLoss.Keys.Select(name => settings[name]?["settings"]?["index"])
+        var identities = history.ContentsBeforeLoss.Keys.Select(name => settings[name]?["settings"]?["index"])
             .Select(index => $"{index?["uuid"]}/{index?["history"]?["uuid"]}");
         return string.Join(' ', (await client.LostShardsAsync()).Intersect(lostShards).Concat(identities));
     }

@@ -61,7 +61,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
     {
         var lost = await client.LostShardsAsync();
         var properties = new RestoreProperties(lab, client, history, lost);
-        var damaged = history.BeforeLoss.Keys
+        var damaged = history.ContentsBeforeLoss.Keys
             .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
         var writer = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
         var loss = CreateScenario("loss") with
@@ -88,7 +88,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         Require(properties.Violations is [], string.Join('\n', properties.Violations.Take(MaxShown)));
 
         var outcomes = properties.Outcomes.CountBy(outcome => outcome).Select(outcome => $"{outcome.Value} {outcome.Key}");
-        return $"seed {seed}: {history.BeforeLoss.Count} indices, {lost.Count} shards lost ({string.Join(", ", outcomes)}), "
+        return $"seed {seed}: {history.ContentsBeforeLoss.Count} indices, {lost.Count} shards lost ({string.Join(", ", outcomes)}), "
             + $"{writer.Acknowledged.Count} writes meanwhile"
             + (deleted is null ? "" : $", {deleted} deleted and restored");
     }

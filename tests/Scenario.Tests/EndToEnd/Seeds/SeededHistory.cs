@@ -25,9 +25,9 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     public Dictionary<string, IndexContents> RecoverableContents { get; } = [];
 
     /// <summary>The content of each concrete index just before the volume was lost.</summary>
-    public Dictionary<string, IndexContents> BeforeLoss { get; } = [];
+    public Dictionary<string, IndexContents> ContentsBeforeLoss { get; } = [];
 
-    public HashSet<string> Closed { get; } = [];
+    public HashSet<string> ClosedIndices { get; } = [];
 
     public SeededIndex OwnerOf(string index) =>
         Indices.Single(each => index.Contains(each.Name, StringComparison.Ordinal));
@@ -192,17 +192,17 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     {
         await client.UntilGreenAsync();
         var outdated = Indices.FindAll(index => index.HasStaleReplica);
-        await RecordAsync(BeforeLoss, Indices);
-        foreach (var name in BeforeLoss.Keys.Where(name => OwnerOf(name).IsClosed))
+        await RecordAsync(ContentsBeforeLoss, Indices);
+        foreach (var name in ContentsBeforeLoss.Keys.Where(name => OwnerOf(name).IsClosed))
         {
             await client.SendAsync("POST", $"/{name}/_close?wait_for_active_shards=1");
-            Closed.Add(name);
+            ClosedIndices.Add(name);
         }
 
         await client.UntilGreenAsync();
         if (outdated is [var stale])
         {
-            RecoverableContents[stale.Name] = BeforeLoss[stale.Name];
+            RecoverableContents[stale.Name] = ContentsBeforeLoss[stale.Name];
             await lab.LeaveOutdatedCopyAsync(stale.Name, () => WriteAsync(outdated));
             return;
         }

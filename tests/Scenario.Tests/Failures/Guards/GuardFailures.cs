@@ -75,7 +75,7 @@ internal static class GuardFailures
         {
             var copies = await (await lab.ClientAsync()).ShardsAsync(lab.Cancellation);
             var copiesOnNode = copies.Count(copy => copy is { Index: Lab.Books, NodeName: "es-a1", Serves: true });
-            return copiesOnNode == Lab.Shards;
+            return copiesOnNode == Lab.ShardCount;
         });
     }
 

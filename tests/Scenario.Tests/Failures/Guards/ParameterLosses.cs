@@ -51,7 +51,7 @@ internal static partial class ParameterLosses
             {
                 // One failure must not hide the next.
                 failures.Add($"{name}: {failure.Message}");
-                await ReapplyAsync(lab, name, before[name]);
+                await RestoreParameterAsync(lab, name, before[name]);
             }
         }
 
@@ -104,7 +104,7 @@ internal static partial class ParameterLosses
 
         // Quorum does not recreate the CA's key, because the manual allows deleting it. Restore the key, so that only one parameter is
         // missing at a time.
-        if (IsCa(name)) await ReapplyAsync(lab, name, before[name]);
+        if (IsCa(name)) await RestoreParameterAsync(lab, name, before[name]);
     }
 
     private static bool IsCa(string name) => name.StartsWith("/quorum-ca/", StringComparison.Ordinal);
@@ -119,7 +119,7 @@ internal static partial class ParameterLosses
 
         var scenario = StatusOnlyScenario with
         {
-            ManualSteps = [("copy the matching file (ca.crt", _ => ReapplyAsync(lab, caParameter, values[caParameter]))]
+            ManualSteps = [("copy the matching file (ca.crt", _ => RestoreParameterAsync(lab, caParameter, values[caParameter]))]
         };
         await new SimulatedOperator(lab, scenario).FollowAdviceAsync();
         Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
@@ -161,7 +161,7 @@ internal static partial class ParameterLosses
         }
     }
 
-    private static async Task ReapplyAsync(Lab lab, string name, string value)
+    private static async Task RestoreParameterAsync(Lab lab, string name, string value)
     {
         using var aws = new AwsClients(lab.Settings);
         var store = new SecretStore(aws.Ssm, new());

@@ -140,14 +140,14 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         var aspects = declared.Keys.OrderBy(_ => random.NextUInt64()).Take(OneIn(2) ? 2 : 4).ToList();
         var commit = await _team.PushAsync(() =>
         {
-            foreach (var aspect in aspects) declared[aspect] = Change(aspect, declared[aspect]);
+            foreach (var aspect in aspects) declared[aspect] = ChangeAspect(aspect, declared[aspect]);
             if (breaksConfig) lab.BreakConfiguration();
         });
         _declaredByCommit[commit[..8]] = declared;
     }
 
     /// <returns>The new value.</returns>
-    private string Change(Aspect aspect, string value)
+    private string ChangeAspect(Aspect aspect, string value)
     {
         _changeCount++;
         if (aspect == Aspect.Retention)

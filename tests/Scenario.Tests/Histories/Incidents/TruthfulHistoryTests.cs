@@ -67,7 +67,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     public async Task Deploy_KilledInItsRoll_IsPossiblyAppliedUntilTheRetry()
     {
         await Team.PushAsync(LengthenTheQueue);
-        await new Runner { DiesAfter = "UpdateService es-b1" }.RunAsync(() => Lab.RunAsync("Deploy"));
+        await new Runner { DiesAfterWrite = "UpdateService es-b1" }.RunAsync(() => Lab.RunAsync("Deploy"));
         await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
 
         await Lab.MustAsync("Deploy");

@@ -11,9 +11,10 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterALaterInstanceType_NamesBothDeploymentsAndTheRevertRestoresTheType()
     {
-        var setting = Team.Head[..8];
+        var settingCommit = Team.Head[..8];
         await DeployAsync(() => Lab.Set("SlotInstanceType", "c6i.xlarge"));
-        var pattern = $@"(?s)\n4 [^\n]* UTC [^\n]*{setting}.*{Aspect.Recovery}.*cannot undo these later.*\n5 [^\n]*{Team.Head[..8]}.*c6i";
+        var pattern =
+            $@"(?s)\n4 [^\n]* UTC [^\n]*{settingCommit}.*{Aspect.Recovery}.*cannot undo these later.*\n5 [^\n]*{Team.Head[..8]}.*c6i";
 
         var dryRun = await OutputOfAsync("Rollback --dry-run");
         var rollback = await OutputOfAsync("Rollback");
@@ -25,7 +26,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
         Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
         Assert.Matches(pattern, dryRun);
         Assert.Matches(pattern, rollback);
-        Assert.Contains($"rolled back from commit {setting}", rollback);
+        Assert.Contains($"rolled back from commit {settingCommit}", rollback);
         Assert.Matches("did not undo.*SlotInstanceType m6i.large → c6i.xlarge", rollback);
         Assert.Contains("to m6i.large instances", plan);
     }

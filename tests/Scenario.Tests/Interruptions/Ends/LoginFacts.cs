@@ -21,12 +21,12 @@ internal sealed class LoginFacts(Nodes nodes, Facts facts)
     /// <returns>The Authorization header, or null if the parameter does not contain credentials.</returns>
     private string? Authorization(string name, string value)
     {
-        if (name == nodes.Names.ElasticPassword) return Nodes.Basic($"elastic:{value}");
+        if (name == nodes.Names.ElasticPassword) return Nodes.BasicAuth($"elastic:{value}");
 
         return name.Replace(nodes.Names.Path, "", StringComparison.Ordinal).Split('/') switch
         {
-            ["", "users", var user] when user.Contains('-', StringComparison.Ordinal) => Nodes.Basic($"{user}:{value}"),
-            ["", "logins", _] => Nodes.Basic(value),
+            ["", "users", var user] when user.Contains('-', StringComparison.Ordinal) => Nodes.BasicAuth($"{user}:{value}"),
+            ["", "logins", _] => Nodes.BasicAuth(value),
             ["", "logins", _, "api-key"] => $"ApiKey {value}",
             _ => null,
         };

@@ -24,7 +24,7 @@ internal sealed class Nodes : IDisposable
             .ToDictionary(instance => instance.Slot, instance => instance.Address);
 
         _http = new(HttpTransport.TestOverride!(parameters.GetValueOrDefault(Names.TrustedCas)));
-        _elasticAuthorization = Basic($"elastic:{parameters.GetValueOrDefault(Names.ElasticPassword)}");
+        _elasticAuthorization = BasicAuth($"elastic:{parameters.GetValueOrDefault(Names.ElasticPassword)}");
     }
 
     public SecretNames Names { get; }
@@ -32,7 +32,7 @@ internal sealed class Nodes : IDisposable
     /// <summary>The nodes' addresses, by slot name.</summary>
     public Dictionary<string, string> Addresses { get; }
 
-    public static string Basic(string login) => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login))}";
+    public static string BasicAuth(string login) => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login))}";
 
     /// <exception cref="HttpRequestException">The node does not respond, or returns an error.</exception>
     public async Task<JsonNode> GetAsync(string path, string? slot = null)

@@ -8,7 +8,7 @@ internal sealed class LogSeries(Lab lab, string name, Naming naming = Naming.Dat
 {
     public const int LinesInAnIndex = 30;
 
-    public string Restore => $"RestoreData --restore-indices {name}* --confirm {Lab.ClusterName}";
+    public string RestoreCommand => $"RestoreData --restore-indices {name}* --confirm {Lab.ClusterName}";
 
     /// <param name="shards">The number of shards. With a single shard, losing one volume loses the entire index.</param>
     /// <param name="templateJson">Further parts of the template.</param>

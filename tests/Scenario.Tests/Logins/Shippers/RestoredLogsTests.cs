@@ -19,14 +19,15 @@ public sealed class RestoredLogsTests : LabScenario
     [InlineData("by-default", "{}", "default", true)]
     [InlineData("capped", """{"data_retention":"7d"}""", "max", true)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed(string name, string lifecycle, string? ofCluster, bool isExpired)
+    public async Task Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed(
+        string name, string lifecycle, string? retentionSetting, bool isExpired)
     {
         var logs = new LogSeries(Lab, name);
         var old = await logs.BeginAsync(shards: 1, $$"""{"lifecycle":{{lifecycle}}}""");
         var newest = await logs.RollOverAsync();
         await Lab.MustAsync("Snapshot");
-        var setting = $$$"""{"persistent":{"data_streams.lifecycle.retention.{{{ofCluster}}}":"30m"}}""";
-        if (ofCluster is not null) await Lab.SendAsync("PUT", "/_cluster/settings", setting);
+        var setting = $$$"""{"persistent":{"data_streams.lifecycle.retention.{{{retentionSetting}}}":"30m"}}""";
+        if (retentionSetting is not null) await Lab.SendAsync("PUT", "/_cluster/settings", setting);
 
         var run = await Lab.MustAsync($"RestoreData --restore-indices {name} --restore-prefix r-");
 
@@ -44,7 +45,7 @@ public sealed class RestoredLogsTests : LabScenario
         await Lab.MustAsync("Snapshot");
         await logs.LoseAShardOfAsync(index);
 
-        await Lab.MustAsync(logs.Restore);
+        await Lab.MustAsync(logs.RestoreCommand);
 
         var next = (await (await Lab.ClientAsync()).DataStreamsAsync(default))["aging"][1];
         var repaired = await SettingsAsync(index);
@@ -63,7 +64,8 @@ public sealed class RestoredLogsTests : LabScenario
         var refusal = await Lab.RunAsync("RestoreData --restore-indices gauges");
 
         Assert.Matches(
-            $"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped, confirm the restore: .* --confirm", refusal.Output);
+            $"(?s){WriterProperty.StopPhrase} {index}.*Nothing was changed.*are stopped, confirm the restore: .* --confirm",
+            refusal.Output);
     }
 
     [Fact]
@@ -80,12 +82,12 @@ public sealed class RestoredLogsTests : LabScenario
         var logs = new LogSeries(Lab, "r-events");
         await logs.LoseAShardOfAsync("r-events");
 
-        var refused = await Lab.RunAsync(logs.Restore);
+        var refused = await Lab.RunAsync(logs.RestoreCommand);
         Assert.False(refused.Succeeded);
-        Assert.Contains($"{WriterProperty.Stop} r-events", refused.Output);
+        Assert.Contains($"{WriterProperty.StopPhrase} r-events", refused.Output);
 
         await Lab.MustAsync(PrintedAdvice.First(refused.Output)!.Commands[0]);
-        await Lab.MustAsync(logs.Restore);
+        await Lab.MustAsync(logs.RestoreCommand);
         Assert.Equal(LogSeries.LinesInAnIndex, (int)(await Lab.GetAsync("/r-events/_count"))["count"]!);
     }
 
@@ -102,7 +104,7 @@ public sealed class RestoredLogsTests : LabScenario
         await Lab.MustAsync("Snapshot");
         await (name == "deleted" ? Lab.SendAsync("DELETE", $"/{name}") : logs.LoseAShardOfAsync(name));
 
-        var run = await Lab.MustAsync(logs.Restore);
+        var run = await Lab.MustAsync(logs.RestoreCommand);
 
         Assert.Contains("index.opendistro.rollover_alias", run.Output);
         Assert.DoesNotContain(await SettingsAsync(name), setting => setting.Key.Contains("archived") || setting.Key.Contains("blocks"));

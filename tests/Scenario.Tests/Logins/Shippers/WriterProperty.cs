@@ -11,9 +11,9 @@ namespace Quorum.Scenarios.Logins.Shippers;
 /// </summary>
 internal static class WriterProperty
 {
-    public const string Stop = "stop the shippers of";
+    public const string StopPhrase = "stop the shippers of";
 
-    private static readonly string[] StopPhrases = [Stop, "stop the shippers that write to"];
+    private static readonly string[] StopPhrases = [StopPhrase, "stop the shippers that write to"];
 
     /// <param name="pattern">Selects the indices, aliases and data streams that get a shipper.</param>
     /// <param name="followsPlan">If false, every shipper runs, even if the plan says to stop it.</param>
@@ -24,8 +24,8 @@ internal static class WriterProperty
         var warnings = plan.Output.Split('\n').Where(line => followsPlan && StopPhrases.Any(phrase => line.Contains(phrase)));
         var stopped = warnings.SelectMany(line => line.Split(StopPhrases, StringSplitOptions.None)[1].Split(' ', ',', ':')).ToHashSet();
 
-        var names = await IndicesByTargetAsync(lab, pattern);
-        var running = names.Where(name => !stopped.Overlaps([name.Key, .. name.Value]));
+        var indicesByTarget = await IndicesByTargetAsync(lab, pattern);
+        var running = indicesByTarget.Where(name => !stopped.Overlaps([name.Key, .. name.Value]));
         var writers = running.Select(name => new BeatsWriter(lab, name.Key)).ToList();
         writers.ForEach(writer => writer.Start());
         await lab.Clock.Delay(TimeSpan.FromSeconds(3), lab.Cancellation);

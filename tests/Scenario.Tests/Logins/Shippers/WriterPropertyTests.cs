@@ -21,7 +21,7 @@ public sealed class WriterPropertyTests
     /// <summary>The Ci tier runs these cases in rotation, and runs the slow cases less often.</summary>
     public static IEnumerable<TheoryDataRow<string>> Commands =>
         from row in Situations.All.ExceptBy(SkipReasons.Keys, situation => situation.Name).Index()
-        let tier = Tier.EveryNth(Tier.Ci, row.Index, rows: 2 * row.Item.Weight)
+        let tier = Tier.EveryNth(Tier.Ci, row.Index, period: 2 * row.Item.Weight)
         select new TheoryDataRow<string>(row.Item.Name).WithTrait(Tier.Name, tier);
 
     /// <summary>For each commit, CI tests data streams and one other kind of write target.</summary>
@@ -30,7 +30,7 @@ public sealed class WriterPropertyTests
         from shards in new[] { 1, 3 }
         from rolloverTiming in new[] { "never", "before", "after" }
         where naming != Naming.Plain || rolloverTiming == "never"
-        let tier = naming == Naming.DataStream ? Tier.Ci : Tier.EveryNth(Tier.Ci, (int)naming, rows: 3)
+        let tier = naming == Naming.DataStream ? Tier.Ci : Tier.EveryNth(Tier.Ci, (int)naming, period: 3)
         select new TheoryDataRow<string, int, string>($"{naming}", shards, rolloverTiming).WithTrait(Tier.Name, tier);
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class WriterPropertyTests
         if (rolloverTiming == "after") await GiveAReplicaAsync(lab, await logs.RollOverAsync());
         await logs.LoseAShardOfAsync(snapshottedIndex);
 
-        var writers = await WriterProperty.RequireAsync(lab, logs.Restore);
+        var writers = await WriterProperty.RequireAsync(lab, logs.RestoreCommand);
 
         if (naming == nameof(Naming.DataStream)) Assert.Contains(writers, writer => writer.Target == "events");
     }
@@ -108,7 +108,8 @@ public sealed class WriterPropertyTests
         await logs.LoseAShardOfAsync("events");
 
         var violation =
-            await Assert.ThrowsAsync<GuaranteeViolatedException>(() => WriterProperty.RequireAsync(lab, logs.Restore, followsPlan: false));
+            await Assert.ThrowsAsync<GuaranteeViolatedException>(
+                () => WriterProperty.RequireAsync(lab, logs.RestoreCommand, followsPlan: false));
 
         Assert.Contains("lines for events were dropped", violation.Message);
     }

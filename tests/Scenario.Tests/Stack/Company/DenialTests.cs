@@ -8,7 +8,7 @@ namespace Quorum.Scenarios.Stack.Company;
 public sealed class DenialTests : CompanyScenario
 {
     private const string Provision = "ProvisionInfra", ProvisionWithGitHub = $"{Provision} --infra-options {StackChange.GitHubOption}";
-    private const string Forget = "forget-github-provider";
+    private const string ForgetConsent = "forget-github-provider";
 
     private HashSet<string> DeniedTypes => Lab.World.Get<Provider>().Denied.All;
 
@@ -18,14 +18,14 @@ public sealed class DenialTests : CompanyScenario
         await Lab.MustAsync(Provision);
         DeniedTypes.Add(GraphRoles.ProviderType);
         Assert.Matches("not checked.*OIDC provider", (await Lab.MustAsync($"{ProvisionWithGitHub} --dry-run")).Output);
-        await FailsAsync(ProvisionWithGitHub, $"--allow {Forget}");
+        await FailsAsync(ProvisionWithGitHub, $"--allow {ForgetConsent}");
 
-        Assert.Contains($"--allow {Forget}", (await Lab.MustAsync($"{Provision} --dry-run")).Output);
-        await FailsAsync($"{Provision} --allow forget-github+{Forget}-2", "AccessDenied");
-        Lab.Set("Allow", Forget);
+        Assert.Contains($"--allow {ForgetConsent}", (await Lab.MustAsync($"{Provision} --dry-run")).Output);
+        await FailsAsync($"{Provision} --allow forget-github+{ForgetConsent}-2", "AccessDenied");
+        Lab.Set("Allow", ForgetConsent);
         await FailsAsync(Provision, "AccessDenied");
 
-        Assert.Contains("may exist in AWS", (await Lab.MustAsync($"{Provision} --allow {Forget}")).Output);
+        Assert.Contains("may exist in AWS", (await Lab.MustAsync($"{Provision} --allow {ForgetConsent}")).Output);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class DenialTests : CompanyScenario
         await Lab.MustAsync(ProvisionWithGitHub);
         DeniedTypes.Add(GraphRoles.ProviderType);
 
-        var output = await FailsAsync($"{ProvisionWithGitHub} --allow {Forget}", "github-provider: AccessDenied");
+        var output = await FailsAsync($"{ProvisionWithGitHub} --allow {ForgetConsent}", "github-provider: AccessDenied");
 
         Assert.Contains("to allow iam:GetOpenIdConnectProvider", output);
     }
@@ -59,7 +59,7 @@ public sealed class DenialTests : CompanyScenario
     {
         await Lab.MustAsync("LocalUp");
         DeniedTypes.Add("aws:ec2/natGateway:NatGateway");
-        await new Testing.Machine.Runner { DiesAfter = "nat-a" }.RunAsync(() => Lab.RunAsync(Provision));
+        await new Testing.Machine.Runner { DiesAfterWrite = "nat-a" }.RunAsync(() => Lab.RunAsync(Provision));
 
         Assert.Contains("--allow forget-nat-a", await FailsAsync(StackChange.DestroyAll, "ec2:DescribeNatGateways"));
         await Lab.MustAsync($"{StackChange.DestroyAll} --allow forget-nat-a");

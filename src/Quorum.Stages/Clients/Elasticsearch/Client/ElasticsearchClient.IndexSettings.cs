@@ -29,10 +29,10 @@ public sealed partial class ElasticsearchClient
         ];
     }
 
-    /// <param name="start">The prefix of the index names. It must not begin with a dot.</param>
-    internal async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(string start, CancellationToken cancellation)
+    /// <param name="prefix">The prefix of the index names. It must not begin with a dot.</param>
+    internal async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(string prefix, CancellationToken cancellation)
     {
-        var found = await GetAsync<Dictionary<string, WireSettings>>($"/{Escape(start)}*/_settings?{AllIndicesFlatQuery}", cancellation);
+        var found = await GetAsync<Dictionary<string, WireSettings>>($"/{Escape(prefix)}*/_settings?{AllIndicesFlatQuery}", cancellation);
         return [.. found.Select(index => new IndexSettings(index.Key, Flat(index.Value.Settings)))];
     }
 
