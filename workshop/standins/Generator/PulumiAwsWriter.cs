@@ -13,7 +13,7 @@ internal sealed class PulumiAwsWriter(Schema schema)
         using System.Collections.Immutable;
 
         {{Lines(schema.Of("resource"), entry => InNamespace(Module(entry), Resource(entry)))}}
-        {{Lines(schema.Of("type"), entry => InNamespace($"{Module(entry)}.Inputs", Arguments(entry, "InputArgs", InputProperty)))}}
+        {{Lines(schema.Of("type"), entry => InNamespace($"{Module(entry)}.Inputs", Arguments(entry, "ResourceArgs", InputProperty)))}}
         {{Lines(schema.Of("enum"), entry => InNamespace(Module(entry), Enumeration(entry)))}}
         {{Lines(schema.Of("function"), entry => InNamespace(Module(entry), Function(entry)))}}
         {{Lines(schema.Of("result"), entry => InNamespace($"{Module(entry)}.Outputs", ResultClass(entry)))}}
