@@ -22,7 +22,7 @@ internal static class ReshapeDecider
 
         // Start no change that cannot be finished.
         Preparation.HaltIfRefused,
-        MarkCleanup.ClearObsoleteMarks,
+        DecommissionCleanup.ClearObsoleteExclusions,
         Departures.WaitForStoppingSlots,
         Departures.ReplaceLegacyDrain,
 

@@ -193,7 +193,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
                 var view = await _actions.ObserveAsync(CancellationToken.None);
                 if (view.RollView is not { Ecs.Unread: null, ReadTooEarly: null }) return;
 
-                var cleanupStep = MarkCleanup.NextStepAfterHalt(view, haltReasons);
+                var cleanupStep = DecommissionCleanup.NextStepAfterHalt(view, haltReasons);
                 if (cleanupStep is null || !cleanupStep.Why.IsEmpty) return;
 
                 var holder = await _lock.FindOtherHolderAsync(now: true);

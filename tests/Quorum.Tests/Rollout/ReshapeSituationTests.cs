@@ -145,7 +145,7 @@ public sealed class ReshapeSituationTests
     [InlineData("a1 a2 b1 c1", "too-many-replicas", false)]
     public void Drain_AfterAHalt_StaysIfItCanFinish(string copies, string reason, bool keepsDrain)
     {
-        var cleanup = MarkCleanup.NextStepAfterHalt(Draining.Shard(copies).View, [new(reason, "", "")]);
+        var cleanup = DecommissionCleanup.NextStepAfterHalt(Draining.Shard(copies).View, [new(reason, "", "")]);
 
         Assert.Equal(keepsDrain ? null : ReshapeKind.EndDrain, cleanup?.Kind);
     }

@@ -123,7 +123,7 @@ internal sealed record BastionResponse(
 
     public ReadOnlyMemory<byte> Body { get; init; }
 
-    public bool IsLate => Failure == "late";
+    public bool HasTimedOut => Failure == "late";
 
     /// <summary>True if the DNS lookup failed. On Linux, only resolver errors have negative error numbers.</summary>
     private bool IsDnsFailure => Why?.StartsWith("[Errno -", StringComparison.Ordinal) == true;

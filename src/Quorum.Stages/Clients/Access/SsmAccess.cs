@@ -78,7 +78,7 @@ public sealed class SsmAccess : HttpMessageHandler
         {
             var answer =
                 await RetryAsync(bastionRequest.IsRead, () => _queue.EnqueueAsync(bastionRequest, cancellationToken), cancellationToken);
-            if (!answer.IsLate) return answer.ToResponse(request);
+            if (!answer.HasTimedOut) return answer.ToResponse(request);
             bastionRequest = bastionRequest with { IsRetryAfterTimeout = true };
         }
     }

@@ -123,7 +123,7 @@ public sealed partial class AwsClients : IDisposable
         var transport = HttpTransport.CreateHandler(CaBundle.Handler(new() { UseProxy = !isLocal }));
         if (lockCheck is not null) transport = LockFence.WithLockCheck(lockCheck, transport);
         var signing = new SigningHandler(key, IsGlobal(service) ? GlobalRegion : _settings.Region, service) { InnerHandler = transport };
-        var paced = new PacedHandler(_rateLimiter, service) { InnerHandler = signing };
+        var paced = new RateLimitingHandler(_rateLimiter, service) { InnerHandler = signing };
         return new(new SharedQueries(Facts, writes) { InnerHandler = paced })
         {
             BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)),

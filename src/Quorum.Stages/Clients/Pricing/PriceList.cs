@@ -37,7 +37,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         var endpointRegion = EndpointRegion(settings.Region);
         if (endpointRegion is null) return null;
 
-        handlerOverride ??= new PacedHandler(new(), Service)
+        handlerOverride ??= new RateLimitingHandler(new(), Service)
         {
             InnerHandler = new SigningHandler(new UserCredentials(), endpointRegion, Service)
             {

@@ -3,7 +3,7 @@ using Quorum.Clients.Aws.Pacing;
 
 namespace Quorum.Tests.Clients.Access;
 
-public sealed class PacedHandlerTests
+public sealed class RateLimitingHandlerTests
 {
     private const string Throttled = "400 <Code>Throttling</Code>", Lost = "lost";
 
@@ -17,7 +17,7 @@ public sealed class PacedHandlerTests
     {
         var remaining = new Queue<string>(answers);
         var aws = new StubHandler(_ => Respond(remaining.Dequeue()));
-        using var client = new HttpClient(new PacedHandler(new(), "sts") { InnerHandler = aws });
+        using var client = new HttpClient(new RateLimitingHandler(new(), "sts") { InnerHandler = aws });
 
         using var response = await client.GetAsync(new Uri("http://127.0.0.1:1/"), TestContext.Current.CancellationToken);
 

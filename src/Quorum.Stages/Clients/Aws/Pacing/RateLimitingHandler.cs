@@ -4,7 +4,7 @@ using Quorum.Foundation;
 namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>Applies <see cref="AwsRateLimiter"/> to calls that use no SDK client. All such calls are safe to retry.</summary>
-internal sealed class PacedHandler(AwsRateLimiter rateLimiter, string service) : DelegatingHandler
+internal sealed class RateLimitingHandler(AwsRateLimiter rateLimiter, string service) : DelegatingHandler
 {
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
 

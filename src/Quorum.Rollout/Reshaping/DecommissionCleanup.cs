@@ -4,9 +4,9 @@ namespace Quorum.Rollout.Reshaping;
 /// Removes the allocation filters, shutdown records and voting exclusions that Quorum set to remove or change a slot. This happens when the
 /// slot's change is complete, is no longer declared, or cannot finish.
 /// </summary>
-internal static class MarkCleanup
+internal static class DecommissionCleanup
 {
-    public static ReshapeDecision? ClearObsoleteMarks(ReshapeView view)
+    public static ReshapeDecision? ClearObsoleteExclusions(ReshapeView view)
     {
         // An interrupted run may have left voting exclusions. Clear them first, because the roll at the start of this run waits until no
         // master is excluded. Quorum sets them again later if it needs them.
