@@ -35,6 +35,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("e2a0136c", "1.2.0")]
     [InlineData("24e674f2", "1.3.0")]
     [InlineData("30a59eb7", "1.4.0")]
+    [InlineData("6236dd42", "1.5.0")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
