@@ -135,6 +135,11 @@ function Test-Sdk {
         Push-Location -LiteralPath $root
         try { $version = Invoke-Quietly $each @('--version') } finally { Pop-Location }
         if ($version.Code -eq 0) { $script:dotnet = $each; return $true }
+        # These two codes say that the SDK is missing. Windows reports them in full, and other systems only their last byte.
+        if (($version.Code -band 255) -notin 145, 155) {
+            [Console]::Error.WriteLine("$each --version failed with exit code $($version.Code):")
+            foreach ($line in $version.Output | Select-Object -First 10) { [Console]::Error.WriteLine(($line -replace '://[^/@ ]*@', '://[redacted]@')) }
+        }
         $script:seen += $each
     }
     return $false
@@ -270,6 +275,11 @@ function Stop-Compile([string[]] $output) {
     if ($output -match 'NU110[123].* Quorum[.]') {
         Fail $unusable @('No feed has this version of Quorum. Correct QuorumVersion in Directory.Build.props,',
             'add a feed that has it, or put its packages into .nuke/packages.')
+    }
+    if ($mode -ceq 'real' -and [IO.Directory]::Exists([IO.Path]::Combine($root, 'workshop', 'standins'))) {
+        Fail 1 @("The build does not compile. If you have changed no code, the cause may be Pulumi's or AWS's packages.",
+            'A local cluster also runs on the included stand-ins. To switch to them, unset QUORUM_PACKAGES and run:',
+            "  Set-Content -Value standins -LiteralPath '$packages'")
     }
     Fail 1 @('The build does not compile.')
 }

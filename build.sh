@@ -31,6 +31,7 @@ temp=$root/.nuke/temp
 state=$temp/build.inputs    # header and input files of the last good compile; its time is when that began
 content=$temp/build.content # checksums of the same
 packages=$temp/packages
+no_icu=$temp/no-icu         # exists where the SDK starts only without its culture data
 progress=$temp/progress.log # MSBuild adds a line for each project that it has restored or compiled
 
 # ---- the environment -----------------------------------------------------------------------------------------------------------------
@@ -63,6 +64,8 @@ if [ ! -w "${HOME:-}" ]; then
   [ -w "${HOME:-}/.dotnet" ] || export DOTNET_CLI_HOME="${DOTNET_CLI_HOME:-$temp/home}"
   [ -w "${HOME:-}/.pulumi" ] || export PULUMI_HOME="${PULUMI_HOME:-$temp/home/.pulumi}"
 fi
+
+[ ! -e "$no_icu" ] || export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
 mode=${QUORUM_PACKAGES:-}
 [ -n "$mode" ] || [ ! -f "$packages" ] || read -r mode <"$packages" || true
@@ -105,14 +108,34 @@ is_current() {
 }
 
 # ---- the SDK -------------------------------------------------------------------------------------------------------------------------
+# Succeeds if this dotnet has the SDK of global.json. Shows its error if it fails for another reason than a missing SDK.
+has_sdk() { # dotnet
+  local error code=0
+  error=$(cd "$root" && "$1" --version 2>&1 >/dev/null) || code=$?
+  case $code:$error in
+    0:*) return ;;
+    145:* | 155:*) return 1 ;;
+    *ICU*)
+      # A plain container has no libicu. Quorum needs no culture data, and the file keeps the choice for later runs.
+      if [ ! -e "$no_icu" ]; then
+        : >"$no_icu"
+        export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+        has_sdk "$1"
+        return
+      fi
+      ;;
+  esac
+  printf '%s\n' "$1 --version failed with exit code $code:" "$error" | sed -e 's|://[^/@ ]*@|://[redacted]@|g' -e 11q >&2
+  return 1
+}
+
 seen=''
 look_for_sdk() {
   local each version
   seen=''
   for each in "$on_path" "$temp/dotnet-unix/dotnet" "${HOME:-/nonexistent}/.dotnet/dotnet"; do
     if [ ! -x "$each" ]; then continue; fi
-    # --version in the root fails unless global.json is satisfied.
-    if version=$(cd "$root" && "$each" --version 2>/dev/null); then
+    if has_sdk "$each"; then
       dotnet=$each
       return
     fi
@@ -250,6 +273,10 @@ explain_compile() { # log
   ! grep -q 'NU110[123].* Quorum[.]' "$1" ||
     fail "$unusable" "No feed has this version of Quorum. Correct QuorumVersion in Directory.Build.props," \
       "add a feed that has it, or put its packages into .nuke/packages."
+  [ "$mode" != real ] || [ ! -d "$root/workshop/standins" ] ||
+    fail 1 "The build does not compile. If you have changed no code, the cause may be Pulumi's or AWS's packages." \
+      "A local cluster also runs on the included stand-ins. To switch to them, unset QUORUM_PACKAGES and run:" \
+      "  echo standins >'$packages'"
   fail 1 "The build does not compile."
 }
 

@@ -187,6 +187,47 @@ public sealed class BootstrapTests
         Assert.Contains("Install it from", result.Error, StringComparison.Ordinal);
     }
 
+    /// <summary>PowerShell needs libicu itself, so only <c>build.sh</c> can meet this.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Sdk_WithoutLibicu_IsUsedInEveryRun()
+    {
+        using var tree = Tree("build.sh");
+        tree.Write("fake/crash.txt", "Process terminated. Couldn't find a valid ICU package installed on the system.");
+
+        ProcessResult[] runs = [await tree.RunAsync("Deploy"), await tree.RunAsync("Deploy")];
+
+        Assert.All(runs, run => Assert.True(run.ExitCode == 0, run.All));
+        Assert.Equal(["restore real", "build real"], tree.Calls);
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task Sdk_ThatCrashes_ShowsItsErrorWithoutAPassword(string script)
+    {
+        using var tree = Tree(script);
+        tree.Write("fake/crash.txt", "libstdc++.so.6 is missing, and http://ada:hunter2000@proxy is down");
+
+        var result = await tree.RunAsync("Deploy");
+
+        Assert.Equal(Unusable, result.ExitCode);
+        Assert.Contains("libstdc++.so.6 is missing, and http://[redacted]@proxy is down", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task RealPackages_ThatDoNotCompile_LeadToAdviceForTheStandIns(string script)
+    {
+        using var tree = Tree(script);
+        tree.Write("fake/compile.txt", "/x/A.cs(1,1): error CS0117: no such member");
+
+        var failed = await tree.RunAsync("Deploy");
+        tree.Write("repository/.nuke/temp/packages", "standins\n");
+        var withStandIns = await tree.RunAsync("Deploy");
+
+        Assert.Matches("stand-ins(?s:.*)standins.*packages", failed.Error);
+        Assert.Equal(["restore real", "build real", "build standins"], tree.Calls);
+        Assert.DoesNotContain("stand-ins", withStandIns.Error, StringComparison.Ordinal);
+    }
+
     [Theory, MemberData(nameof(Scripts))]
     public async Task Sdk_ThatIsTooOld_IsPassedOverForOneInTheRepositorysOwnFolder(string script)
     {

@@ -13,9 +13,10 @@ internal sealed class BootstrapTree : IDisposable
         #!/bin/sh
         # calls: one line per call. no-sdk: --version fails. restore.txt, compile.txt: what restore and build print before they fail.
         # NAME.env: the environment of a call. elsewhere: build succeeds without writing the program.
-        # progress.txt: what build logs; it goes on until the file is gone.
+        # progress.txt: what build logs; it goes on until the file is gone. crash.txt: what the runtime prints before it aborts.
         fake=${0%/*}
         env >"$fake/${1##*/}.env"
+        if [ -f "$fake/crash.txt" ] && [ "${DOTNET_SYSTEM_GLOBALIZATION_INVARIANT:-}" != 1 ]; then cat "$fake/crash.txt" >&2; exit 134; fi
         case $1 in
           --version)
             if [ -f global.json ] && [ -f "$fake/no-sdk" ]; then exit 145; fi
