@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Plans the base branch, then this change compared with it: the summary says what merging would do. Asks no account.
-# PROFILE; FOLDER has the cluster. The checkout is a merge commit, whose first parent is the base branch.
+# PROFILE; FOLDER has the cluster. The checkout of a pull request is a merge commit, whose first parent is the base branch.
+# A merge queue may rebase instead, so QUEUE_BASE names the commit that it has put the change on.
 # GH_TOKEN and SUBMODULE_TOKEN are for fetch-sources.sh, and the build does not inherit them.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR
@@ -11,6 +12,7 @@ readonly named='"DeployAccount" *: *"?' boundary='permissionsBoundary"? *[=:] *"
 readonly any_account=123456789012 embedded_account=000000000000
 export AWS_EC2_METADATA_DISABLED=true GIT_LFS_SKIP_SMUDGE=1
 export -n GH_TOKEN SUBMODULE_TOKEN
+base_commit=${QUEUE_BASE:-HEAD^1}
 scripts=$(realpath "$(dirname "$0")")
 
 fetch_sources() ( # checkout
@@ -58,14 +60,14 @@ plan_the_base() {
 
 fetch_sources .
 cd "${FOLDER:-.}"
-git worktree add --quiet --detach base 'HEAD^1'
+git worktree add --quiet --detach base "$base_commit"
 prefix=$(git rev-parse --show-prefix)
 before=base${prefix:+/${prefix%/}}
 DEPLOY_ACCOUNT=$(account_for .)
 export DEPLOY_ACCOUNT
 
 # A commit that cannot be planned was not deployed either, so the one before it counts.
-for commit in $(git rev-list --first-parent --max-count=5 --abbrev-commit --abbrev=8 'HEAD^1'); do
+for commit in $(git rev-list --first-parent --max-count=5 --abbrev-commit --abbrev=8 "$base_commit"); do
   git -C base checkout --quiet --force --detach "$commit"
   fetch_sources base
   if base_has_the_cluster && plan_the_base "$commit"; then

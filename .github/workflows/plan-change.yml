@@ -32,7 +32,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 6 # GitHub's merge commit, and the five commits of the base branch that plan-change.sh may try
+          # GitHub's merge commit, and the five commits of the base branch that plan-change.sh may try. A queue may add any number.
+          fetch-depth: ${{ github.event_name == 'merge_group' && '0' || '6' }}
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -46,6 +47,7 @@ jobs:
         env:
           FOLDER: ${{ inputs.folder }}
           PROFILE: ${{ matrix.profile }}
+          QUEUE_BASE: ${{ github.event.merge_group.base_sha }}
           GH_TOKEN: ${{ github.token }}
           SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }}
 

@@ -14,6 +14,7 @@ public sealed class PlanChangeTests : IDisposable
     private const string ProfileWithBoundary = $$"""{ "InfraOptions": "permissionsBoundary=arn:aws:iam::{{OurAccount}}:policy/company" }""";
 
     private readonly TemporaryFolder _folder = ScriptTests.Folder();
+    private string _queueBase = "";
 
     private string[] Calls => File.ReadAllLines(_folder.At("calls"));
 
@@ -56,6 +57,17 @@ public sealed class PlanChangeTests : IDisposable
     }
 
     [Fact]
+    public async Task Change_OfSeveralCommitsInAQueueThatRebases_IsComparedWithTheQueuesBase()
+    {
+        _queueBase = "HEAD~2";
+
+        var run = await RunAsync(ProfileWithAccount, ProfileWithAccount, ProfileWithAccount);
+
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Equal(["0", "2"], Calls.Select(call => call[..1]));
+    }
+
+    [Fact]
     public async Task Change_ThatKeepsATypo_Fails() =>
         Assert.NotEqual(0, (await RunAsync(ProfileWithAccount, ProfileWithTypo, ProfileWithTypo)).ExitCode);
 
@@ -88,7 +100,10 @@ public sealed class PlanChangeTests : IDisposable
         }
 
         return await ScriptTests.RunAsync(
-            _folder, "plan-change.sh", work, new() { ["PROFILE"] = "prod", ["GITHUB_STEP_SUMMARY"] = _folder.At("summary") });
+            _folder,
+            "plan-change.sh",
+            work,
+            new() { ["PROFILE"] = "prod", ["QUEUE_BASE"] = _queueBase, ["GITHUB_STEP_SUMMARY"] = _folder.At("summary") });
     }
 
     private void WriteCluster(int commit, string profile)
