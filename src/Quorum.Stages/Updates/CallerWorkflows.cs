@@ -70,6 +70,23 @@ internal sealed partial class CallerWorkflows
         return edits;
     }
 
+    /// <summary>Returns the commits and version tags at which this cluster's workflows call another release than the template's.</summary>
+    public IEnumerable<string> OtherReleasesThan(TemplateLock template) => CallersIn(_repositoryRoot)
+        .SelectMany(file => CallsForThisCluster(file, File.ReadAllText(file)))
+        .Where(call => IsOtherRelease(call, template))
+        .Select(call => call.Commit)
+        .Distinct();
+
+    // A branch, or a commit of a fork, does not show which release it is.
+    private static bool IsOtherRelease(Call call, TemplateLock template)
+    {
+        if (call.Commit is ['v', .. var number] && System.Version.TryParse(number, out var tagged))
+            return tagged != template.Release();
+
+        var isSameRepository = template.Repository.Equals(call.Repository, StringComparison.OrdinalIgnoreCase);
+        return isSameRepository && FullHash().IsMatch(call.Commit) && FullHash().IsMatch(template.Commit) && call.Commit != template.Commit;
+    }
+
     /// <summary>
     /// The prefix that distinguishes this cluster's workflow files, runs and concurrency groups from others in the repository.
     /// </summary>

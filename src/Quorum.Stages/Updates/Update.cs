@@ -53,6 +53,19 @@ internal sealed partial class Update(string root, string? packagedFolder = null)
         }
     }
 
+    /// <summary>Warns if the workflows call another release than the packages are from, as after a bot has updated <c>uses:</c>.</summary>
+    public IEnumerable<string> ReleaseWarnings()
+    {
+        if (!File.Exists(PackagedLockFile)) yield break;
+
+        var packaged = TemplateLock.Read(PackagedLockFile);
+        var others = new CallerWorkflows(root).OtherReleasesThan(packaged).ToList();
+        if (others.Count == 0) yield break;
+
+        yield return $"The workflows call Quorum at {Words.List(others)}, but the packages are from release {packaged.Release()}. "
+            + $"Set QuorumVersion in Directory.Build.props to the release that you want, then run {Advice.To("Update")}";
+    }
+
     public StageOutcome Run(bool dryRun)
     {
         if (!File.Exists(PackagedLockFile))

@@ -193,6 +193,25 @@ public sealed class UpdateTests : IDisposable
         Assert.False(Directory.Exists(_folder.At("top/.github")));
     }
 
+    [Theory]
+    [InlineData("makers/quorum", "cccccccccccccccccccccccccccccccccccccccc", true)]
+    [InlineData("makers/quorum", "v2.1.0", true)]
+    [InlineData("makers/quorum", "bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb", false)]
+    [InlineData("makers/quorum", "v2.0.0", false)]
+    [InlineData("makers/quorum", "main", false)]
+    [InlineData("team/fork", "cccccccccccccccccccccccccccccccccccccccc", false)]
+    public void Workflow_ThatABotPointedElsewhere_IsWarnedOfIfThatIsAnotherRelease(string repository, string commit, bool isWarnedOf)
+    {
+        _update.Run(dryRun: false);
+        var workflow = Directory.GetFiles(_folder.Path, "*deploy.yml", SearchOption.AllDirectories).Single();
+        File.WriteAllText(workflow, File.ReadAllText(workflow).Replace(UpstreamRepository, repository).Replace(NewCommit, commit));
+
+        var warnings = _update.ReleaseWarnings();
+
+        Assert.Equal(isWarnedOf, warnings.Any(warning => warning.Contains($"at {commit}, but the packages are from release 2.0.0")));
+        Assert.Equal(isWarnedOf, warnings.Any());
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private string PathOf(string path) => _folder.At($"top/ops/search/{path}");

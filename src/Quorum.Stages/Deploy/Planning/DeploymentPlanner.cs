@@ -5,6 +5,7 @@ using Quorum.Pipeline;
 using Quorum.Provisioning.Plan;
 using Quorum.Settings;
 using Quorum.Stack.Graph;
+using Quorum.Updates;
 using Quorum.Verification;
 
 namespace Quorum.Deploy.Planning;
@@ -25,7 +26,9 @@ internal sealed class DeploymentPlanner(StageContext context)
         string[] revertWarnings = facts.RevertNotice is null
             ? []
             : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RevertNotice}."];
-        var profileWarnings = GivenSettings.ProfileProblems(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
+        var profileWarnings = GivenSettings.ProfileProblems(Settings)
+            .Concat(RoleWarnings.Of(Settings.Infra.Slots))
+            .Concat(new Update(Settings.Root).ReleaseWarnings());
 
         // Warn about unused overrides of safety checks only if nothing was refused. A refusal skips the later checks, which might have
         // needed those overrides.
