@@ -1,5 +1,6 @@
 using Docker.DotNet;
 using Quorum.Clients.Git;
+using Quorum.Clients.Internet;
 using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
@@ -167,6 +168,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
         var builder = new ImageBuilder(engine, input.Image.Context);
         var labels = Labels(planned.Settings, input.Image);
+        using var http = new HttpClient(CaBundle.Handler());
+        var platformBase = new PlatformBase(http, DockerLogins.OfThisProcess);
         var steps = new List<BuildStep>();
         foreach (var part in input.Image.Parts)
         {
@@ -175,7 +178,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
             if (await planned.DigestAsync(part.Tag, run.Cancellation) is not null) continue;
             if (await IsOnEngineAsync(engine, part, input.Image.Tag, run.Cancellation)) continue;
 
-            steps.AddRange(await builder.BuildAsync(part, input.Arguments, labels, run.Progress, run.Cancellation));
+            var arguments = await platformBase.ArgumentsForAsync(part, input.Arguments, run.Cancellation);
+            steps.AddRange(await builder.BuildAsync(part, arguments, labels, run.Progress, run.Cancellation));
         }
 
         if (steps.Count == 0)

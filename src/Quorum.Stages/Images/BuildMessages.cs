@@ -34,6 +34,10 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
             "certificate signed by unknown authority",
             "The Docker engine does not trust the CA of the registry or the proxy: save the CA certificate as "
                 + "/etc/docker/certs.d/REGISTRY/ca.crt."),
+        (
+            "cannot overwrite digest",
+            "The Docker engine has the base image for another platform, and Quorum could not read the registry to choose this "
+                + "platform's image. Check that this machine reaches the registry, or remove the base image from the engine."),
         ("no match for platform|no matching manifest", "Set BaseImage to an image that supports this platform, or change ImagePlatform."),
         (
             "COPY failed|ADD failed|build context|compute cache key",

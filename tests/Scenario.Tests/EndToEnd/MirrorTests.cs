@@ -62,6 +62,29 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         }
     }
 
+    /// <summary>The classic image store binds a digest to one image, so two builds must not both name the index's digest.</summary>
+    [Fact]
+    [Trait("Trial", "two-architectures")]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Image_OnOneEngine_IsBuiltForOneArchitectureAndThenTheOther()
+    {
+        await StartRegistryAsync();
+        await PushIndexAsync();
+        _copy.Configure(("ElasticsearchVersion", Version), ("BaseImage", Images[0]));
+        await BuildAsync(succeeds: true, "PinBaseImage");
+        await using var aws = await StartEmptyAccountAsync();
+        var repository = $"mirror-{_port}";
+        string[] build = ["BuildImage", "--profile", "staging", "--deploy-account", Account, "--repository-name", repository];
+
+        await BuildAsync(succeeds: true, [.. build, "--image-platform", "linux/amd64", "--slot-instance-type", "m7i.large"]);
+        await BuildAsync(succeeds: true, [.. build, "--image-platform", "linux/arm64", "--slot-instance-type", "m7g.large"]);
+
+        var built = (await DockerAsync("images", "--quiet", repository)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var architectures = await DockerAsync(["inspect", "--format", "{{.Architecture}}", .. built]);
+        await DockerAsync(["rmi", .. built]);
+        Assert.Equal(["amd64", "arm64"], architectures.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order());
+    }
+
     public async ValueTask DisposeAsync()
     {
         _registry?.Kill();
@@ -154,6 +177,23 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
             await DockerAsync("push", image);
             await DockerAsync("rmi", image);
         }
+    }
+
+    /// <summary>Makes Elasticsearch's tag an index of two stub images, one for each architecture.</summary>
+    private async Task PushIndexAsync()
+    {
+        string[] parts = [$"{Images[0]}-amd64", $"{Images[0]}-arm64"];
+        foreach (var part in parts)
+        {
+            _copy.Write("name", part);
+            ProcessRun.Must("tar", "-cf", _copy.At("layer.tar"), "-C", _copy.Root, "name");
+            await DockerAsync("import", "--platform", $"linux/{part.Split('-')[^1]}", "layer.tar", part);
+            await DockerAsync("push", part);
+            await DockerAsync("rmi", part);
+        }
+
+        await DockerAsync(["manifest", "create", "--insecure", Images[0], .. parts]);
+        await DockerAsync("manifest", "push", "--insecure", Images[0]);
     }
 
     private Task<string> LogInAsync() => DockerAsync("login", "--username", "team", "--password", Password, Host);
