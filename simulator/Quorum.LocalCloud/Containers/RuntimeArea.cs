@@ -72,6 +72,15 @@ internal static class RuntimeArea
         world.Set<INodeFaults>(new SimulatedFaults(world, nodes));
     }
 
+    /// <summary>The engine looks for a bind mount's folder on its own machine, which is the host if only its socket is in a container.</summary>
+    private static string SharingHint => IsInContainer
+        ? "it runs outside this container, so mount the checkout at the path that it has on the host, or use Docker-in-Docker"
+        : "share that folder with its virtual machine";
+
+    private static bool IsInContainer => bool.TryParse(Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER"), out var isSaid)
+        ? isSaid
+        : File.Exists("/.dockerenv") || File.Exists("/run/.containerenv");
+
     private static RuntimeChoice SimulatedChoice(string why) => new(Simulated, SimulatedReasonPrefix + why);
 
     /// <returns>The runtime that wrote the existing data, or null if no node has written data yet.</returns>
@@ -114,7 +123,7 @@ internal static class RuntimeArea
                 .Split("\"message\":")[^1]
                 .Trim('"', '}', ' ', '\n');
             choice = SimulatedChoice(engineMessage.Contains("bind source path does not exist", StringComparison.Ordinal)
-                ? $"the Docker engine cannot access {world.Folder}; share that folder with its virtual machine"
+                ? $"the Docker engine cannot access {world.Folder}; {SharingHint}"
                 : $"the Docker engine cannot run {choice.BaseImage}: {engineMessage}");
         }
         if (choice.Name != Containers) engine.Dispose();

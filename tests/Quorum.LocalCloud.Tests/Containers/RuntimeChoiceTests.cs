@@ -13,6 +13,7 @@ namespace Quorum.LocalCloud.Tests.Containers;
 public sealed class RuntimeChoiceTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-auto-").FullName;
+    private bool _isInContainer;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -23,6 +24,18 @@ public sealed class RuntimeChoiceTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(string engineError, string expectedText) =>
         Assert.Contains(expectedText, await StartAsync(engineError));
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Auto_InADevContainerWithTheHostsEngine_AdvisesTheHostsPath()
+    {
+        _isInContainer = true;
+
+        var log = await StartAsync("bind source path does not exist: /x");
+
+        Assert.Contains("mount the checkout at the path that it has on the host", log);
+        Assert.DoesNotContain("virtual machine", log);
+    }
 
     [Theory]
     [InlineData("lost+found", "simulated nodes: too little memory")]
@@ -75,6 +88,7 @@ public sealed class RuntimeChoiceTests : IDisposable
             RedirectStandardError = true,
         };
         start.Environment["DOCKER_HOST"] = engine.Urls.First().Replace("http:", "tcp:", StringComparison.Ordinal);
+        start.Environment["DOTNET_RUNNING_IN_CONTAINER"] = _isInContainer ? "true" : "false";
         start.Environment["NO_PROXY"] = start.Environment["no_proxy"] = "127.0.0.1";
         using var process = Process.Start(start)!;
         if (await process.StandardOutput.ReadLineAsync() is null) return await process.StandardError.ReadToEndAsync();
