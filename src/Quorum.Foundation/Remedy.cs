@@ -45,6 +45,8 @@ internal sealed class Remedy : IReadOnlyList<string>
 
     public Remedy Then(Remedy next) => Join([this, next]);
 
+    public Remedy Without(Func<RemedyStep, bool> isUnwanted) => new(Steps.Where(step => !isUnwanted(step)));
+
     /// <summary>Returns whether any command in this remedy has the given option.</summary>
     public bool HasOption(string? option) =>
         _lines.SelectMany(line => line.Parts).Any(part => part.Command?.Options.Any(each => each.Name == option) == true);

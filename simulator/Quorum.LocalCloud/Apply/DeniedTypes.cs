@@ -6,6 +6,11 @@ internal sealed class DeniedTypes
     /// <summary>Pulumi's names of the types, such as <c>aws:sns/topic:Topic</c>.</summary>
     public HashSet<string> All { get; } = [];
 
+    /// <summary>The types for which the policy denies only the deletion.</summary>
+    public HashSet<string> Deletions { get; } = [];
+
+    public bool Denies(string verb, string type) => All.Contains(type) || (verb == "Delete" && Deletions.Contains(type));
+
     /// <summary>Returns the provider's error. The action's name is derived from the type, so it only resembles the real one.</summary>
     public static string ErrorOf(string verb, string type) =>
         $"AccessDenied: {Reason($"{type.Split(':', '/')[1]}:{verb}{ShortNameOf(type)}")}";

@@ -27,7 +27,7 @@ internal static class NetworkInterfaces
             subnetId = each.Subnet,
             description = each.Description,
             privateIpAddress = each.Address,
-            groupSet = each.Groups.Select(groupId => new { groupId }),
+            groupSet = each.Groups.Select(groupId => new { groupId, groupName = GroupNameOf(groupId, graph) }),
         });
         return new { networkInterfaceSet = described };
     }
@@ -35,6 +35,13 @@ internal static class NetworkInterfaces
     /// <summary>Returns the id of an application's interface that is in this subnet or security group, or null.</summary>
     public static string? FindInterfaceUsing(GraphResource resource, Graph graph) =>
         ApplicationEnis(graph).FirstOrDefault(each => each.Subnet == resource.Id || each.Groups.Contains(resource.Id))?.Id;
+
+    /// <summary>Returns the interfaces of GuardDuty's VPC endpoint in a subnet. The provider recognizes them by GuardDuty's tag.</summary>
+    public static IEnumerable<GraphResource> OfGuardDutyIn(GraphResource subnet, Graph graph) =>
+        graph.OfType(Type).Where(each => each.Text("subnetId") == subnet.Id && $"{each.Inputs["tags"]?["GuardDutyManaged"]}" == "true");
+
+    private static string? GroupNameOf(string groupId, Graph graph) =>
+        graph.ById("aws:ec2/securityGroup:SecurityGroup", groupId)?.Text("name");
 
     private static IEnumerable<Eni> ListIn(Graph graph)
     {

@@ -82,6 +82,9 @@ internal sealed class Provider(World world, ResourceStore store)
 
         if (store.Find(requested.Urn) is not { } resource) return;
 
+        // AWS's provider takes GuardDuty's endpoint out of a subnet that it deletes.
+        foreach (var endpoint in NetworkInterfaces.OfGuardDutyIn(resource, store.Graph).ToList()) store.Remove(endpoint.Urn);
+
         RequireAllowed("Delete", resource, Rules.DeletionProblems(resource));
         Remove(resource);
     }
@@ -112,7 +115,7 @@ internal sealed class Provider(World world, ResourceStore store)
 
     private void RequireAllowed(string verb, GraphResource resource, IEnumerable<string> problems)
     {
-        if (Denied.All.Contains(resource.Type)) throw new RefusedException(DeniedTypes.ErrorOf(verb, resource.Type));
+        if (Denied.Denies(verb, resource.Type)) throw new RefusedException(DeniedTypes.ErrorOf(verb, resource.Type));
         if (RefusedResources.Contains(resource.Name)) throw new RefusedException("LimitExceeded: the account's quota does not allow it");
         if (problems.ToList() is [_, ..] found) throw new RefusedException(string.Join("; ", found));
     }

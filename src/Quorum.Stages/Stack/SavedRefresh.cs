@@ -78,7 +78,9 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         }
         catch (StackException failure)
         {
-            if (!await new GuessedImports(stack).TryForgetAsync(failure, note, cancellation)) throw;
+            var hasForgotten = await new GuessedImports(stack).TryForgetAsync(failure, note, cancellation);
+            if (!hasForgotten && urns is null && failure.IsAccessDenied) throw failure.OfDeniedRefresh();
+            if (!hasForgotten) throw;
 
             await RefreshAsync(urns?.Where(urn => Graph.ByUrn(urn) is not null).ToList(), note);
         }

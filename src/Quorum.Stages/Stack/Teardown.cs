@@ -18,6 +18,8 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
 {
     private const string SnapshotBucket = "snapshot-bucket";
 
+    private readonly DeniedDeletions _denied = new(stack);
+
     /// <summary>
     /// True if an earlier run has validated the names of the resources to delete. A name that is missing from the stack is then treated as
     /// already deleted, not as a typo.
@@ -97,10 +99,12 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
         if (kept.Count == 0) await stack.ForgetStateLocationAsync();
         else await stack.RecordStateLocationAsync(cancellation);
 
+        var deletedCount = deleted.Count - _denied.ForgottenCount;
+        var forgotten = _denied.ForgottenCount == 0 ? "" : $", {_denied.ForgottenCount} left in AWS because their deletion is denied";
         var outcome = StageOutcome.Changed(
             DestroyStage.Name,
-            $"{Words.Count(deleted.Count, "resource")} deleted, {plan.KeptNames.Count} kept",
-            ("deleted", $"{deleted.Count}"),
+            $"{Words.Count(deletedCount, "resource")} deleted, {plan.KeptNames.Count} kept{forgotten}",
+            ("deleted", $"{deletedCount}"),
             ("kept", Words.List(plan.KeptNames)));
         return deleted.Count > 0 || restoredProtection ? outcome : outcome with { Result = StageResult.Unchanged };
     }
@@ -114,8 +118,12 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
         catch (StackException failure) when (failure.FailedDeletes.Count > 0)
         {
             // Record the failed deletions for the next run. Ignore errors in recording them, so that the original failure is reported.
-            await stack.SaveRepairNoteAsync([], failure.FailedDeletes, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
+            var possiblyDeleted = failure.PossiblyDeletedIn(Graph);
+            if (possiblyDeleted.Count > 0)
+                await stack.SaveRepairNoteAsync([], possiblyDeleted, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (possiblyDeleted.Count > 0 || !await _denied.TryForgetAsync(failure, kept, cancellation)) throw;
+
+            await DestroyAsync(kept, cancellation);
         }
     }
 

@@ -41,19 +41,20 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
             if (await MayExistAsync(create)) possiblyCreated.Add(create);
         }
 
-        if (possiblyCreated.Count + failure.FailedDeletes.Count == 0) return false;
+        var possiblyDeleted = failure.PossiblyDeletedIn(stack.State.Graph);
+        if (possiblyCreated.Count + possiblyDeleted.Count == 0) return false;
 
         List<GraphResource> foreign;
         try
         {
-            await stack.SaveRepairNoteAsync(possiblyCreated, failure.FailedDeletes, cancellation);
+            await stack.SaveRepairNoteAsync(possiblyCreated, possiblyDeleted, cancellation);
             if (possiblyCreated.Count == 0) return false;
 
             foreign = await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(await FindAdoptableAsync());
         }
         catch (StageException adoptionFailure)
         {
-            throw new StackException($"{failure.Message}{Environment.NewLine}{adoptionFailure.Message}", adoptionFailure.Remedy, failure);
+            throw failure.FollowedBy(adoptionFailure);
         }
 
         return foreign.Count == 0

@@ -198,6 +198,29 @@ public sealed class ChangedAccountTests : CompanyScenario
         Assert.Contains("DependencyViolation", (await Lab.RunAsync($"{StackChange.Destroy} --allow others-in-the-network")).Output);
     }
 
+    [Theory]
+    [InlineData("VPC Endpoint Interface vpce-0a1", "GuardDutyManagedSecurityGroup-vpc-1", true)]
+    [InlineData("VPC Endpoint Interface vpce-0a1", "endpoints", false)]
+    [InlineData("the shop", "GuardDutyManagedSecurityGroup-vpc-1", false)]
+    public async Task Destroy_BesideAnInterfaceOfOthers_PassesOnlyGuardDutysEndpoint(string description, string groupName, bool isGuardDuty)
+    {
+        var inputs = new JsonObject
+        {
+            ["subnetId"] = LiveResource("private-a").Id,
+            ["securityGroups"] = new JsonArray("sg-theirs"),
+            ["description"] = description,
+            ["tags"] = new JsonObject { ["GuardDutyManaged"] = isGuardDuty ? "true" : "false" },
+        };
+        var group = new JsonObject { ["name"] = groupName };
+        Lab.World.Do(() => Account.Put(new("aws:ec2/securityGroup:SecurityGroup", "theirs", "urn:group", group, Custom: true, "sg-theirs")));
+        Lab.World.Do(() => Account.Put(new(NetworkInterfaces.Type, "other", "urn:other", inputs, Custom: true, "eni-other")));
+
+        var run = await Lab.RunAsync(StackChange.Destroy);
+
+        Assert.True(run.Succeeded == isGuardDuty, run.Output);
+        Assert.Equal(!isGuardDuty, run.Output.Contains("other workloads"));
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_WhileOurBalancersInterfacesListNoGroup_TakesThemForOurs()

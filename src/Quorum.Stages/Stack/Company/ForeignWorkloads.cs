@@ -16,6 +16,7 @@ namespace Quorum.Stack.Company;
 internal sealed class ForeignWorkloads(IAmazonEC2 ec2, ResourceGraph stack)
 {
     private const string AllowValue = "others-in-the-network", Permission = "ec2:DescribeNetworkInterfaces";
+    private const string GuardDutyGroupPrefix = "GuardDutyManagedSecurityGroup-";
 
     /// <exception cref="StageException">Other workloads use the network, and the user has not overridden this check.</exception>
     public async Task RequireNoneAsync(Consent consent, CancellationToken cancellation)
@@ -44,8 +45,13 @@ internal sealed class ForeignWorkloads(IAmazonEC2 ec2, ResourceGraph stack)
             Permission, () => ec2.DescribeNetworkInterfacesAsync(new() { Filters = [filter] }, cancellation), cancellation);
 
         var ownGroups = groups.Where(group => group.Name != "sg-clients").Select(group => group.Id).ToHashSet();
-        return [.. (response.NetworkInterfaces ?? []).Where(each => !IsOurs(each, ownGroups)).Select(Describe)];
+        return [.. (response.NetworkInterfaces ?? []).Where(each => !IsOurs(each, ownGroups) && !IsGuardDuty(each)).Select(Describe)];
     }
+
+    // Pulumi's AWS provider removes GuardDuty's endpoint and security group when it deletes the subnets and the VPC.
+    private static bool IsGuardDuty(NetworkInterface eni) =>
+        eni.Description?.StartsWith("VPC Endpoint Interface", StringComparison.Ordinal) == true
+        && (eni.Groups ?? []).Exists(group => group.GroupName?.StartsWith(GuardDutyGroupPrefix, StringComparison.Ordinal) == true);
 
     // A NAT gateway has no security group, so it is recognized by its id at the end of the interface's description.
     private bool IsOurs(NetworkInterface eni, HashSet<string?> ownGroups) =>

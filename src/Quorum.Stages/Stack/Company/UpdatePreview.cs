@@ -27,7 +27,7 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     public async Task<StackPlan> RunAsync(bool refresh, CancellationToken cancellation)
     {
         if (_config is null) await engine.ConfigureAsync(_config = WithIgnoredTags(), cancellation);
-        var plan = await engine.PreviewAsync(refresh, cancellation);
+        var plan = await FirstPreviewAsync(refresh, cancellation);
 
         var foreignKeys = plan.PresentTags.Where(_tags.IsForeign).Except(_config.IgnoreTags).ToList();
         var resourcesToMove = ResourcesToMove(plan.Steps).Except(_config.Moving).ToList();
@@ -46,6 +46,18 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
         var unrefreshedPlan = await engine.PreviewAsync(refresh: false, cancellation);
         unrefreshedPlan = unrefreshedPlan.Without(UrnsLosingForeignTags(unrefreshedPlan).Except(unrefreshedPlan.ChangedInProgram));
         return unrefreshedPlan.WithRefreshedPlan(plan.Without(UrnsLosingForeignTags(plan)));
+    }
+
+    private async Task<StackPlan> FirstPreviewAsync(bool refresh, CancellationToken cancellation)
+    {
+        try
+        {
+            return await engine.PreviewAsync(refresh, cancellation);
+        }
+        catch (StackException failure) when (refresh && failure.IsAccessDenied)
+        {
+            throw failure.OfDeniedRefresh();
+        }
     }
 
     private IEnumerable<string> UrnsLosingForeignTags(StackPlan plan) =>

@@ -7,6 +7,8 @@ namespace Quorum.Stack.Engines;
 /// <summary>A stack command failed. Some of its changes may already have been applied.</summary>
 internal partial class StackException(string message, Remedy remedy, Exception? inner = null) : StageException(message, remedy, inner)
 {
+    private const string AskForActions = "ask the account's administrator to allow";
+
     /// <summary>The resources whose creation failed. AWS may have created them anyway.</summary>
     public IReadOnlyList<GraphResource> FailedCreates { get; set; } = [];
 
@@ -17,7 +19,7 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     public IReadOnlyList<string> FailedUrns { get; set; } = [];
 
     /// <summary>True if AWS denied a call. Pulumi passes on AWS's response only as text.</summary>
-    public bool IsAccessDenied => Message.Contains("not authorized", StringComparison.Ordinal);
+    public bool IsAccessDenied => IsDenial(Message);
 
     public static Remedy MissingPassphraseRemedy => Remedy.Join(
     [
@@ -42,6 +44,25 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     /// <summary>Returns true if one of the causes is an error of this resource.</summary>
     public virtual bool IsAbout(GraphResource resource) => FailedUrns.Contains(resource.Urn);
 
+    public List<GraphResource> DeniedDeletionsIn(ResourceGraph stack) =>
+        [.. stack.Resources.IntersectBy(FailedDeletes, resource => resource.Urn).Where(WasDeniedFor)];
+
+    /// <summary>Returns the URNs of the failed deletions that may have taken effect. A denied one has not.</summary>
+    public List<string> PossiblyDeletedIn(ResourceGraph stack) =>
+        [.. FailedDeletes.Except(DeniedDeletionsIn(stack).Select(resource => resource.Urn))];
+
+    /// <summary>Adds the failure of the repair that followed. The user must ask an administrator only once, so both denials are joined.</summary>
+    public StackException FollowedBy(StageException later)
+    {
+        var both = $"{Message}{Environment.NewLine}{later.Message}";
+        var otherSteps = later.Remedy.Without(step => step.Text.StartsWith(AskForActions, StringComparison.Ordinal));
+        return new(both, (DenialRemedy(both) ?? Remedy.None).Then(otherSteps), this);
+    }
+
+    /// <summary>Adds the advice for a refresh that AWS has denied.</summary>
+    public StackException OfDeniedRefresh() =>
+        new(Message, Remedy.Then("if AWS will keep denying this read, set \"refresh\": false in InfraOptions"), this);
+
     protected static Remedy RemedyFor(IReadOnlyList<string> causes)
     {
         if (Mentions("does not support creating load balancers"))
@@ -50,12 +71,22 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
             return $"let Pulumi download its provider through HTTPS_PROXY, or install it from a file: {Advice.Docs("image")}";
         if (Mentions("passphrase must be set")) return MissingPassphraseRemedy;
 
-        var denied = causes.SelectMany(cause => DeniedActionPattern.Matches(cause)).Select(action => action.Value).Distinct().ToList();
-        if (denied.Count > 0) return $"ask the account's administrator to allow {Words.List(denied)}, then resume with {Advice.Rerun}";
-
-        return $"fix the cause, then resume with {Advice.Rerun}";
+        return DenialRemedy(string.Join('\n', causes)) ?? (Remedy)$"fix the cause, then resume with {Advice.Rerun}";
 
         bool Mentions(string text) => causes.Any(cause => cause.Contains(text, StringComparison.Ordinal));
+    }
+
+    private bool WasDeniedFor(GraphResource resource) =>
+        Message.Split('\n').Any(cause => cause.Contains($" {resource.Name}: ", StringComparison.Ordinal) && IsDenial(cause));
+
+    private static bool IsDenial(string error) => error.Contains("not authorized", StringComparison.Ordinal);
+
+    private static Remedy? DenialRemedy(string errors)
+    {
+        var denied = DeniedActionPattern.Matches(errors).Select(action => action.Value).Distinct().ToList();
+        if (denied.Count == 0) return null;
+
+        return $"{AskForActions} {Words.List(denied)}, then resume with {Advice.Rerun}";
     }
 }
 

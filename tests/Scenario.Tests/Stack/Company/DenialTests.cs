@@ -37,6 +37,79 @@ public sealed class DenialTests : CompanyScenario
         var output = await FailsAsync($"{ProvisionWithGitHub} --allow {ForgetConsent}", "github-provider: AccessDenied");
 
         Assert.Contains("to allow iam:GetOpenIdConnectProvider", output);
+        Assert.Contains("\"refresh\": false", output);
+        await Lab.MustAsync($"{ProvisionWithGitHub} refresh=false");
+    }
+
+    [Fact]
+    public async Task Type_ThatMayBeNeitherCreatedNorRead_HasBothActionsInOneRequest()
+    {
+        await Lab.MustAsync("LocalUp");
+        DeniedTypes.Add(ResourceTypes.LogGroup);
+
+        var output = await FailsAsync(Provision, "to allow cloudwatch:CreateLogGroup, cloudwatch:GetLogGroup");
+
+        Assert.Single(output.Split('\n'), line => line.Contains("administrator"));
+        Assert.DoesNotContain("\"refresh\": false", output);
+    }
+
+    [Fact]
+    public async Task Deletion_ThatTheAccountDenies_IsSkippedOnlyByItsNameOnTheCommandLine()
+    {
+        await Lab.MustAsync(Provision);
+        Lab.World.Get<Provider>().Denied.Deletions.Add(ResourceTypes.LogGroup);
+        var logGroups = Account.Graph.Resources.Where(resource => resource.Type == ResourceTypes.LogGroup).Select(group => group.Urn).ToList();
+
+        var refusal = await FailsAsync(StackChange.Destroy, "stays in AWS");
+        var advised = PrintedAdvice.AllCommands(refusal).Single(command => command.Contains("--allow"));
+        Lab.Set("Allow", advised[^1]);
+        await FailsAsync(StackChange.Destroy, "AccessDenied");
+        await FailsAsync($"{StackChange.Destroy} --allow {advised[^1]}-2", "AccessDenied");
+        var finished = await Lab.MustAsync(advised);
+
+        Assert.Contains("stays in AWS", finished.Output);
+        Assert.DoesNotContain(Account.Graph.Resources, resource => resource.Name == "vpc");
+        Assert.Subset(Account.Keys.ToHashSet(), logGroups.ToHashSet());
+        Assert.Contains("0 resources deleted", (await Lab.MustAsync(StackChange.Destroy)).Output);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Deletion_OfATypeThatMayNotBeReadEither_IsSkippedByFollowingTheAdvice()
+    {
+        await Lab.MustAsync(Provision);
+        DeniedTypes.Add(ResourceTypes.LogGroup);
+
+        await FailsAsync(StackChange.Destroy, "\"refresh\": false");
+        Set("refresh", "false");
+        var refusal = await FailsAsync(StackChange.Destroy, "stays in AWS");
+
+        await Lab.MustAsync(PrintedAdvice.AllCommands(refusal).Single(command => command.Contains("--allow")));
+    }
+
+    [Theory]
+    [InlineData("es-a1-data")]
+    [InlineData("snapshot-bucket")]
+    [InlineData("key")]
+    public async Task Deletion_OfAVolumeABucketOrAKey_IsNeverSkipped(string name)
+    {
+        Set("kmsKey", "own");
+        await Lab.MustAsync(Provision);
+        Lab.World.Get<Provider>().Denied.Deletions.Add(LiveResource(name).Type);
+        const string all = "forget-es-a1-data+forget-es-b1-data+forget-es-c1-data+forget-snapshot-bucket+forget-key";
+
+        var output = await FailsAsync($"{StackChange.DestroyAll} --allow {all}", "AccessDenied");
+
+        Assert.DoesNotContain("stays in AWS", output);
+    }
+
+    [Fact]
+    public async Task Deletion_ThatFailsForAnotherReason_IsNeverSkipped()
+    {
+        await Lab.MustAsync(Provision);
+        Lab.World.Get<Provider>().RefusedResources.Add("vpc");
+
+        Assert.DoesNotContain("stays in AWS", await FailsAsync($"{StackChange.Destroy} --allow forget-vpc", "LimitExceeded"));
     }
 
     [Theory]
