@@ -20,6 +20,9 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         world.Touch();
         var requestId = Guid.NewGuid().ToString();
         context.Response.Headers["x-amzn-RequestId"] = requestId;
+
+        // Callers learn AWS's time from this header. The web server's own value is cached, and ignores virtual time.
+        context.Response.Headers.Date = $"{world.Time.GetUtcNow():R}";
         var body = await Callers.ReadBodyAsync(context.Request);
         var header = context.Request.Headers["X-Amz-Target"].ToString();
         var isJson = header.Length > 0;

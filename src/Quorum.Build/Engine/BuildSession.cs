@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Quorum.Build.Targets;
+using Quorum.Clients.Aws;
 using Quorum.Foundation;
 using Quorum.Hosting;
 using Quorum.Reporting;
@@ -59,6 +60,7 @@ internal sealed class BuildSession
     public async Task RunAsync(Command command)
     {
         _running = command;
+        using var hiddenFiles = Settings.Cloud == CloudKind.Local ? UserAwsFiles.Hide(Path.Combine(Settings.LocalFolder, "no-files")) : null;
         try
         {
             await _runner.RunAsync(command, _interrupted.Token);

@@ -37,6 +37,8 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool RestartsNodes => true;
+
     public override string DeployTarget => Name;
 
     /// <summary>

@@ -182,6 +182,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> ExecuteAsync(Command command, CommandRun run, CancellationToken interrupt)
     {
+        if (_heldLock is null) RequireLastingCredentials(command, run.Settings);
         if (command.HoldsLock && _heldLock is null) await TakeLockAsync(command, run, interrupt);
         if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
 
@@ -195,12 +196,27 @@ internal sealed class CommandRunner : IAsyncDisposable
         return outcome;
     }
 
+    /// <summary>Refuses a run that could never finish its first step, so that it does not leave a change half done.</summary>
+    private void RequireLastingCredentials(Command next, QuorumSettings settings)
+    {
+        var remaining = _plan.SkipWhile(command => command.Name != next.Name).ToList();
+        if (remaining.Exists(command => command.Effect == Effect.ChangesStack))
+            DeadlineOf(settings)?.RequireCredentialsFor(Context.Clock.Now, RunDeadline.StackUpdateTime, "an update of the stack");
+        if (remaining.Exists(command => command.RestartsNodes))
+            DeadlineOf(settings)?.RequireCredentialsFor(Context.Clock.Now, RollPolicies.LongestRestart(settings), "the restart of a node");
+    }
+
+    private RunDeadline? DeadlineOf(QuorumSettings settings)
+    {
+        var readVariable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
+        return _deadline ??= RunDeadline.Read(readVariable, usesAws: settings.Cloud == CloudKind.Aws);
+    }
+
     private async Task<StageOutcome> RunWithDeadlineAsync(Command command, CommandRun run)
     {
         if (!command.HoldsLock) return await command.RunAsync(run);
 
-        var readVariable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
-        RunDeadline.Current = _deadline ??= RunDeadline.Read(readVariable, usesAws: run.Settings.Cloud == CloudKind.Aws);
+        RunDeadline.Current = DeadlineOf(run.Settings);
         try
         {
             var timeNeeded = command.StopsNodes ? RollPolicies.For(run.Settings).RestartTime : TimeSpan.Zero;
@@ -238,6 +254,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (_ownsContext && Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
         await Context.CheckAccountAsync(run.Progress, interrupt);
+        if (run.Settings.Cloud == CloudKind.Aws) Context.Aws.Time.RequireCorrectLocalClock();
         await command.AskAsync(run);
         _heldLock = await Context.Lock.HoldAsync(interrupt);
         Context.Deployed.DetachEntry();

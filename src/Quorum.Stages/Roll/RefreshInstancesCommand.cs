@@ -21,6 +21,8 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool RestartsNodes => true;
+
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();

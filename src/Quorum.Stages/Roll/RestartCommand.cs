@@ -18,6 +18,8 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool RestartsNodes => true;
+
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();

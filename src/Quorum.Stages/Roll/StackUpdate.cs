@@ -55,6 +55,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
         Task BeginWritingAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken token)
         {
+            RunDeadline.Current?.RequireCredentialsFor(context.Clock.Now, RunDeadline.StackUpdateTime, "an update of the stack");
             cacheSuspension ??= context.Facts.SuspendForExternalWrites();
             return BeforeUpdateAsync(plan, token);
         }

@@ -26,6 +26,8 @@ internal sealed record RotateSecretsCommand : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool RestartsNodes => true;
+
     /// <summary>
     /// Returns true: a failed rotation must always be finished later, because an automatic rollback reverts neither the new passwords nor
     /// the new CA.

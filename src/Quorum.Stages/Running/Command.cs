@@ -37,6 +37,12 @@ internal abstract record Command
     public virtual bool StopsNodes => false;
 
     /// <summary>
+    /// True if the command may restart running nodes. It is refused before its first change if the credentials would expire during one
+    /// restart.
+    /// </summary>
+    public virtual bool RestartsNodes => StopsNodes;
+
+    /// <summary>
     /// True if the command may use responses that were cached earlier in the run. Commands that stop or delete something always read fresh
     /// data. Commands that keep a port open also read fresh data, because another run may replace the task that they connect to.
     /// </summary>

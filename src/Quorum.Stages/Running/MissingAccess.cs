@@ -69,8 +69,15 @@ public static class MissingAccess
             + "if the job takes longer than its credentials are valid, raise the \"seconds\" input of the step aws-role";
     }
 
-    private static Remedy LoginRemedy() =>
-        $"log in with {ShellCommand.Of("aws sso login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n"
-        + $"{NoCredentialsException.ExportAdvice}\n"
-        + $"then: {Advice.Rerun}";
+    private static Remedy LoginRemedy()
+    {
+        var hasExported = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("AWS_SESSION_TOKEN"));
+        return Remedy.Join(
+        [
+            hasExported ? CredentialAdvice.ForExportedCredentials : Remedy.None,
+            $"log in with {ShellCommand.Of("aws sso login")} or {ShellCommand.Of("aws login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID",
+            CredentialAdvice.ForAwsLogin,
+            $"then: {Advice.Rerun}",
+        ]);
+    }
 }

@@ -33,7 +33,7 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
 
     internal Facts Facts => Aws.Facts;
 
-    public AwsClients Aws { get; internal init; } = new(settings);
+    public AwsClients Aws { get; internal init; } = new(settings, clock);
 
     internal BastionLookup Bastion => LazyInitializer.EnsureInitialized(
         ref field, () => new(Aws.Ec2, Aws.Ssm, Settings.ClusterName, Clock) { WhyMissing = WhyNoBastionAsync });

@@ -40,6 +40,9 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         HttpTransport.Clock = clock;
         Conditions = new(clock);
         AWSConfigs.HttpClientFactory = new SdkClients(new(CreateHandler(caPem: null, resolve: null)));
+
+        // Signatures are checked against the real clock, so the SDK must not adopt the virtual time of the responses.
+        AWSConfigs.CorrectForClockSkew = false;
     }
 
     public void Uninstall()
@@ -47,6 +50,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         HttpTransport.TestOverride = null;
         HttpTransport.Clock = SystemClock.Instance;
         AWSConfigs.HttpClientFactory = null;
+        AWSConfigs.CorrectForClockSkew = true;
     }
 
     public void AddServer(IServiceCollection services, int port)

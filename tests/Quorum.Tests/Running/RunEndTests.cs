@@ -34,6 +34,26 @@ public sealed class RunEndTests
     public void JobsEnd_ThatIsNoTime_IsRefused(string jobEnd) =>
         Assert.Contains(RunDeadline.JobEndVariable, Assert.Throws<StageException>(() => Read(jobEnd, credentialsExpiry: null)).Message);
 
+    [Theory]
+    [InlineData(null, 20, true)]
+    [InlineData(null, 19, false)]
+    [InlineData("2027-01-31T11:50:00Z", 20, true)]
+    [InlineData("2027-01-31T11:50:00Z", 19, false)]
+    public void UpdateOfTheStack_WhateverTheJobsEnd_NeedsCredentialsForTwentyMinutes(string? jobEnd, int minutesLeft, bool isAllowed)
+    {
+        var now = new DateTimeOffset(2027, 1, 31, 12, 0, 0, TimeSpan.Zero).AddMinutes(-minutesLeft);
+
+        var refusal = Record.Exception(() => Read(jobEnd, Noon)!.RequireCredentialsFor(now, RunDeadline.StackUpdateTime, "an update"));
+
+        Assert.Equal(isAllowed, refusal is null);
+    }
+
+    [Theory]
+    [InlineData(Noon, Evening, false)]
+    [InlineData(Evening, Noon, true)]
+    public void Stop_BeforeTheEnd_AdvisesAProfileOnlyIfTheCredentialsExpire(string jobEnd, string credentialsExpiry, bool advisesProfile) =>
+        Assert.Equal(advisesProfile, Read(jobEnd, credentialsExpiry)!.StopException("late").AsFailure().WayOut.Contains("AWS_PROFILE"));
+
     private static RunDeadline? Read(string? jobEnd, string? credentialsExpiry, string? token = "token", bool usesAws = true)
     {
         var variables = new Dictionary<string, string?>

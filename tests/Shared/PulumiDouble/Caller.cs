@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
+using Amazon.Runtime.CredentialManagement;
 using Quorum.Aws;
 
 namespace Quorum.PulumiDouble;
 
-/// <summary>The embedded AWS that <c>AWS_ENDPOINT_URL</c> names, asked with the keys of the environment.</summary>
+/// <summary>The embedded AWS that <c>AWS_ENDPOINT_URL</c> names, asked with the keys of the environment or its profile.</summary>
 internal static class Caller
 {
     public const string Account = "000000000000";
@@ -19,12 +20,19 @@ internal static class Caller
         var asked = new JsonObject { ["action"] = action, ["resource"] = resource, ["context"] = context };
         using var request = new HttpRequestMessage(HttpMethod.Post, $"{Endpoint}/") { Content = new StringContent(asked.ToJsonString()) };
         request.Headers.Add("X-Amz-Target", "QuorumRights.Check");
+        using var http = LocalAccessKey.Client(Credentials(), Region, "rights");
+        await SendAsync(http, request);
+    }
+
+    private static AWSCredentials Credentials()
+    {
+        var hasKey = Environment.GetEnvironmentVariable("AWS_ACCESS_KEY_ID") is { Length: > 0 };
+        if (!hasKey && new CredentialProfileStoreChain().TryGetAWSCredentials(Variable("AWS_PROFILE"), out var ofProfile)) return ofProfile;
+
         var (key, secret) = (Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY"));
-        AWSCredentials credentials = Environment.GetEnvironmentVariable("AWS_SESSION_TOKEN") is { Length: > 0 } token
+        return Environment.GetEnvironmentVariable("AWS_SESSION_TOKEN") is { Length: > 0 } token
             ? new SessionAWSCredentials(key, secret, token)
             : new BasicAWSCredentials(key, secret);
-        using var http = LocalAccessKey.Client(credentials, Region, "rights");
-        await SendAsync(http, request);
     }
 
     private static async Task SendAsync(HttpClient http, HttpRequestMessage request)

@@ -28,6 +28,7 @@ public sealed partial class AwsClients
         {
             base.CustomizeRuntimePipeline(pipeline);
             PacedRetries.AddTo(pipeline, Config, aws._rateLimiter);
+            aws.Time.LearnFrom(pipeline);
             pipeline.AddHandler(new SharedReads(aws.Facts));
         }
     }

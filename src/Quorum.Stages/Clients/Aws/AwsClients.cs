@@ -14,6 +14,7 @@ using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Internet;
 using Quorum.Clients.Sharing;
+using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Aws;
@@ -42,7 +43,17 @@ public sealed partial class AwsClients : IDisposable
     private IAmazonS3? _s3;
     private IAmazonKeyManagementService? _kms;
 
-    public AwsClients(QuorumSettings settings) => _settings = settings;
+    public AwsClients(QuorumSettings settings) : this(settings, HttpTransport.Clock)
+    {
+    }
+
+    internal AwsClients(QuorumSettings settings, IClock clock)
+    {
+        _settings = settings;
+        Time = new(clock);
+    }
+
+    internal AwsTime Time { get; }
 
     /// <summary>The credentials of an assumed role, which replace the default credentials. Set them before the first call.</summary>
     internal AWSCredentials? RoleCredentials { get; set; }
@@ -151,8 +162,17 @@ public sealed partial class AwsClients : IDisposable
     {
         config.AuthenticationRegion = _settings.Region;
         if (_settings.Cloud == CloudKind.Local)
+        {
             (config.ServiceURL, config.DefaultAWSCredentials) = (_settings.LocalEndpoint, LocalCredentials);
-        else (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), _userCredentials);
+
+            // The user's variables may turn these on, and the SDK refuses both for a custom endpoint.
+            (config.UseFIPSEndpoint, config.UseDualstackEndpoint) = (false, false);
+        }
+        else
+        {
+            (config.RegionEndpoint, config.DefaultAWSCredentials) = (RegionEndpoint.GetBySystemName(_settings.Region), _userCredentials);
+        }
+
         config.DefaultAWSCredentials = role ?? RoleCredentials ?? config.DefaultAWSCredentials;
         if (_settings.Cloud == CloudKind.Aws) config.HttpClientFactory ??= new SdkHttp();
         return config;
@@ -185,6 +205,8 @@ public sealed partial class AwsClients : IDisposable
         lock (_lock)
         {
             if (field is not null) return field;
+            if (_settings.Cloud == CloudKind.Aws && _created is []) UserAwsFiles.RequireReadable();
+
             field = make();
             _created.Add(field);
             return field;

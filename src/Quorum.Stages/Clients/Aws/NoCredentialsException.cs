@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
-using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws;
 
@@ -11,11 +10,6 @@ namespace Quorum.Clients.Aws;
 internal sealed partial class NoCredentialsException(Exception cause) : AmazonClientException(Describe(cause))
 {
     private const string MessagePrefix = "there are no AWS credentials";
-
-    /// <summary>
-    /// Advice to export the AWS CLI's credentials. The CLI supports sources that the SDK does not, such as <c>aws login</c>.
-    /// </summary>
-    public static string ExportAdvice => $"if the AWS CLI is logged in, export its credentials: {ExportCommand}";
 
     private const string ChainFailurePrefix = "Failed to resolve AWS credentials";
 
@@ -28,25 +22,24 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
         "instance metadata",
     ];
 
-    private static ShellCommand ExportCommand => ShellCommand.ForEachShell(
-        posix: "eval \"$(aws configure export-credentials --format env)\"",
-        powerShell: "aws configure export-credentials --format powershell | Invoke-Expression",
-        cmd: "for /f \"delims=\" %c in ('aws configure export-credentials --format windows-cmd') do @%c");
-
     /// <summary>Returns true if a text quotes this exception's message, for errors that keep only the text of their cause.</summary>
     public static bool IsQuotedIn(string text) => text.Contains(MessagePrefix, StringComparison.Ordinal);
 
     private static string Describe(Exception cause)
     {
-        var reasons = ReasonsOf(cause)
-            .Where(reason => !MeansNotConfigured(reason))
-            .Select(reason => reason.ReplaceLineEndings(" ").Trim().TrimEnd('.'));
-        var details = string.Join("; ", reasons);
+        // A credential process's own error has its standard error. The inner errors quote its output, which holds the secret key.
+        var reasons = ProcessErrorIn(cause) is { } process
+            ? [process.Message]
+            : ReasonsOf(cause).Where(reason => !MeansNotConfigured(reason));
+        var details = string.Join("; ", reasons.Select(reason => reason.ReplaceLineEndings(" ").Trim().TrimEnd('.')));
 
         return details.Length > 0
             ? $"{MessagePrefix} that can be used. The AWS SDK says: {details}"
             : $"{MessagePrefix}. The AWS SDK checked the environment, the AWS profile, web identity and the instance metadata";
     }
+
+    private static Exception? ProcessErrorIn(Exception? error) =>
+        error is null or ProcessAWSCredentialException ? error : ProcessErrorIn(error.InnerException);
 
     private static IEnumerable<string> ReasonsOf(Exception cause)
     {

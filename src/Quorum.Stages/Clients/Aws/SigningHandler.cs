@@ -10,10 +10,25 @@ internal sealed class SigningHandler(AWSCredentials key, string region, string s
 {
     private const string Date = "X-Amz-Date", Token = "X-Amz-Security-Token", AmazonsOwn = "x-amz-";
 
+    private static readonly string[] WrongTimeErrors = ["Signature expired", "Signature not yet current", "RequestExpired"];
+
+    /// <summary>Signs the request again with AWS's time if this machine's clock is wrong, as the SDK does for its own calls.</summary>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        var response = await SendSignedAsync(request, DateTime.UtcNow, cancellationToken);
+        if (response.IsSuccessStatusCode || response.Headers.Date is not { } awsTime) return response;
+
+        var error = await response.Content.ReadAsStringAsync(cancellationToken);
+        if (!WrongTimeErrors.Any(error.Contains)) return response;
+
+        response.Dispose();
+        return await SendSignedAsync(request, awsTime.UtcDateTime, cancellationToken);
+    }
+
+    private async Task<HttpResponseMessage> SendSignedAsync(HttpRequestMessage request, DateTime now, CancellationToken cancellationToken)
+    {
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
-        var (now, uri, credentials) = (DateTime.UtcNow, request.RequestUri!, await key.GetCredentialsAsync());
+        var (uri, credentials) = (request.RequestUri!, await key.GetCredentialsAsync());
 
         // A call that is repeated is signed anew.
         foreach (var header in (string[])[Date, Token, "Authorization"]) request.Headers.Remove(header);

@@ -50,6 +50,10 @@ public static class RollPolicies
         StopsAt = RunDeadline.Current?.StopsAt,
     };
 
+    /// <summary>Returns the time for which a roll needs its credentials before it may begin to restart a node.</summary>
+    internal static TimeSpan LongestRestart(QuorumSettings settings) =>
+        For(settings).RestartTime + (settings.Infra.LoadBalancer ? BalancerDrain : TimeSpan.Zero);
+
     public static Policy For(QuorumSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);

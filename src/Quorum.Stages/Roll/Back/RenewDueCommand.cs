@@ -17,6 +17,8 @@ internal sealed record RenewDueCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override bool RestartsNodes => true;
+
     /// <summary>
     /// True if a CI job runs this command in place of a Deploy that was refused. On nodes that were rolled back, the command then also
     /// delivers newly stored secure settings, as that Deploy would have done.
