@@ -1,10 +1,9 @@
 namespace Quorum.Foundation;
 
-/// <summary>The command line that started a run. Formats suggested commands so that they address the same cluster.</summary>
-/// <param name="arguments">The words of the command line.</param>
-/// <param name="options">The command-line name of each setting, and whether suggested commands repeat it.</param>
-internal sealed class Invocation(
-    string profile, IReadOnlyList<string> arguments, IReadOnlyList<(string Name, OptionPropagation Propagation)> options)
+/// <summary>The parsed input that started a run. Formats suggested commands so that they address the same cluster.</summary>
+/// <param name="targets">The targets, each followed by its positional argument if it has one.</param>
+/// <param name="options">The options of the command line, and the settings that environment variables have changed.</param>
+internal sealed class Invocation(string profile, IReadOnlyList<string> targets, IReadOnlyList<RunOption> options)
 {
     public const string Script = "./build.sh";
 
@@ -16,12 +15,7 @@ internal sealed class Invocation(
     /// </summary>
     private static readonly string[] AccumulatingOptions = ["--skip-rules", "--allow"];
 
-    private static readonly string[] BooleanWords = ["true", "false", "yes", "no", "on", "off", "1", "0"];
-
     private static readonly AsyncLocal<Invocation?> Ambient = new();
-
-    /// <summary>The options that need no value. The word after such an option may be a target.</summary>
-    public IReadOnlyList<string> Switches { get; init; } = [];
 
     /// <summary>
     /// The command line of the current run. The build sets it after reading its input, and tests set it for each command that they run. If
@@ -65,86 +59,41 @@ internal sealed class Invocation(
         if (!advice.InheritsOptions(OptionPropagation.Connection) || TargetsOtherProfile(advice)) return [];
 
         var adviceOptions = advice.Options.ToLookup(option => option.Name, option => option.Value);
-        var words = options
-            .Where(option => advice.InheritsOptions(option.Propagation) && !adviceOptions.Contains(option.Name))
-            .SelectMany(option => ArgumentsOf(option.Name));
+        var inherited = options.Where(option => advice.InheritsOptions(option.Propagation) && !adviceOptions.Contains(option.Name));
+        var words = RunOption.ToArguments(inherited);
         if (profile != DefaultProfile && !adviceOptions.Contains(Profile)) words = [Profile, profile, .. words];
 
         return words;
     }
 
     /// <summary>
-    /// Returns the options on the user's command line that change the cluster's configuration, including <c>--infra-options</c>. A later
-    /// run must repeat these options to get the same result.
+    /// Returns the options and variables that change the cluster's configuration, including <c>--infra-options</c>. A later run must
+    /// repeat them to get the same result.
     /// </summary>
-    public IEnumerable<(string Name, string? Value)> ConfigurationOptions(Advice command)
-    {
-        if (!command.InheritsOptions(OptionPropagation.Configuration)) yield break;
+    public IEnumerable<RunOption> OptionsToRepeat(Advice command) =>
+        command.InheritsOptions(OptionPropagation.Configuration) ? options.Where(ChangesConfiguration) : [];
 
-        foreach (var option in options.Where(each => each.Propagation == OptionPropagation.Configuration || each.Name == "--infra-options"))
-        {
-            var words = ArgumentsOf(option.Name);
-            if (words is []) continue;
+    /// <summary>Returns those of <see cref="OptionsToRepeat"/> that are on the command line.</summary>
+    public IEnumerable<RunOption> ConfigurationOptions(Advice command) => OptionsToRepeat(command).Where(option => !option.IsFromVariable);
 
-            yield return (words[0], words.ElementAtOrDefault(1));
-            foreach (var restOfValue in words.Skip(2)) yield return (restOfValue, null);
-        }
-    }
-
-    /// <summary>Normalizes an option name for comparison, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
-    public static string NormalizeName(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+    private static bool ChangesConfiguration(RunOption option) =>
+        option is { Propagation: OptionPropagation.Configuration } or { Propagation: OptionPropagation.Connection, Name: "--infra-options" };
 
     private bool TargetsOtherProfile(Advice advice) =>
         advice.Options.Any(option => option.Name == Profile && option.Value != profile);
 
-    /// <summary>Returns the option with its value, or nothing when it was not typed.</summary>
-    private string[] ArgumentsOf(string option)
-    {
-        // Append a dummy word, because IndexOfValue would otherwise miss a switch at the end of the line.
-        string[] line = [.. arguments, "-"];
-        var position = IndexOfValue(line, option);
-        if (position == 0) return [];
-
-        var isBareSwitch = Switches.Contains(option) && !BooleanWords.Contains(line[position].ToLowerInvariant());
-        if (isBareSwitch) return [option];
-        if (position == arguments.Count) return [];
-
-        var restOfValue = line.Skip(position + 1).TakeWhile(IsValueContinuation);
-        return [option, line[position], .. restOfValue];
-    }
-
     private ShellCommand RerunCommand(Advice advice)
     {
-        var line = arguments.ToList();
+        var line = RunOption.Join(options).ToList();
         foreach (var (name, value) in advice.Options)
         {
-            var position = IndexOfValue(line, name);
-            if (position == 0 || value is null) line.AddRange(Advice.Rerun.With(name, value).ToArguments());
-            else if (AccumulatingOptions.Contains(name)) line[position] = $"{line[position]}+{value}";
-            else line[position] = value;
+            var position = line.FindIndex(option => option.Name == name);
+            var advised = new RunOption(name, value is null ? [] : [value]);
+            if (position < 0) line.Add(advised);
+            else if (AccumulatingOptions.Contains(name)) line[position] = new(name, [$"{line[position].Value}+{value}"]);
+            else line[position] = advised;
         }
 
-        return new([Script, .. line]);
-    }
-
-    /// <returns>The index of the option's value, or 0 when the option is not there or has no value.</returns>
-    private static int IndexOfValue(IReadOnlyList<string> line, string option)
-    {
-        for (var position = 1; position < line.Count; position++)
-        {
-            var previousWord = line[position - 1];
-            if (previousWord.StartsWith('-') && NormalizeName(previousWord) == NormalizeName(option)) return position;
-        }
-
-        return 0;
-    }
-
-    /// <summary>
-    /// Returns whether a word looks like <c>kmsKey=own</c> or <c>linux/arm64</c>. Such a word belongs to the preceding option.
-    /// </summary>
-    private static bool IsValueContinuation(string word)
-    {
-        var end = word.IndexOfAny(['=', '/']);
-        return end > 0 && word[..end].All(char.IsAsciiLetterOrDigit);
+        return new([Script, .. targets, .. RunOption.ToArguments(line)]);
     }
 }

@@ -133,11 +133,12 @@ internal sealed partial class Lab
         if (Page.Given(arguments, "profile") is { } givenProfile) Profile = givenProfile;
         else if (Profile != DefaultProfile) arguments = [.. arguments, "--profile", Profile];
 
-        Invocation.Current = Setting.InvocationOf(Profile, arguments);
+        var input = Read(arguments, hooks?.Variables);
+        Invocation.Current = Invocations.Of(input);
         Invocation.Current.GetVariable = name => hooks?.Variables.GetValueOrDefault(name);
         Invocation.Current.Shell = ShellSyntax.FindByName(Invocation.Current.GetVariable(ShellSyntax.Variable) ?? "posix");
         using var screen = new OutputWriter(hooks?.OnOutput);
-        var succeeded = await RunAsync(Read(arguments, hooks?.Variables), screen, hooks ?? new());
+        var succeeded = await RunAsync(input, screen, hooks ?? new());
         var run = new LabRun(string.Join(' ', arguments), succeeded, screen.ToString().Replace("\r\n", "\n"));
         lock (_transcript)
         {

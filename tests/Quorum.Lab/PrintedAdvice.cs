@@ -47,7 +47,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
 
     [GeneratedRegex(
         @"(?<then>then:? (run )?)?(git switch --detach \w+ && )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
-        + @"|--[a-z-]+( (?!finishes )('[^']*'|[^\s,;'-][^\s,;)]*(?<!:)))?))+)")]
+        + @"|--[a-z-]+( (?!finishes |continues )('[^']*'|[^\s,;'-][^\s,;)]*(?<!:)))?))+)")]
     private static partial Regex CommandPattern { get; }
 
     [GeneratedRegex(@"'[^']*'|\S+")]

@@ -96,9 +96,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
         var shape = BuildMembers.ShapeOf(build);
         var input = EngineInput.Read(shape);
-        var profiles = input.Items(BuildShape.Profile);
-        var profile = profiles.Count > 1 ? string.Join('+', profiles) : input.Profile;
-        Invocation.Current = Setting.InvocationOf(profile, Environment.GetCommandLineArgs()[1..]);
+        Invocation.Current = Invocations.Of(input);
         Invocation.Current.Shell = ShellSyntax.FindByName(Environment.GetEnvironmentVariable(ShellSyntax.Variable));
 
         DataOutput.ReserveFor(input);

@@ -17,10 +17,19 @@ public sealed partial class PrintedCommandTests
     [Theory]
     [InlineData("Deploy --kibana", "--kibana")]
     [InlineData("--kibana Deploy", "--kibana")]
-    [InlineData("Deploy --kibana --write-proof off", "--kibana --write-proof off")]
+    [InlineData("Deploy --kibana --write-proof off", "--kibana --write-proof false")]
     [InlineData("Deploy --kibana false", "--kibana false")]
-    public void Switch_WithOrWithoutAValue_IsCarriedAsItWasTyped(string commandLine, string propagated) =>
-        Assert.Equal($"./build.sh Plan {propagated}", Setting.InvocationOf("local", commandLine.Split(' ')).Format(Advice.Plan));
+    public void Switch_WithOrWithoutAValue_IsCarriedAsItWasRead(string commandLine, string propagated) =>
+        Assert.Equal($"./build.sh Plan {propagated}", Invocations.Of(TestInput.Read(commandLine)).Format(Advice.Plan));
+
+    [Theory]
+    [InlineData("curl --cluster-name opt books/_search", "", "Curl books/_search --cluster-name opt")]
+    [InlineData("deploy -VolumeSize 200 --skip", "", "Deploy --volume-size 200 --skip")]
+    [InlineData("Deploy", "SLOTS_PER_ZONE=4|PROFILE=staging|CONFIRM=x|CURL_BODY=a", "Deploy --profile staging --slots-per-zone 4")]
+    [InlineData("Deploy --infra-options natGateways=one", "INFRA_OPTIONS=natGateways=zone;snapshotDays=9",
+        "Deploy --infra-options 'snapshotDays=9;natGateways=one'")]
+    public void Rerun_OfACommandLineAndVariables_IsWrittenFromWhatWasRead(string commandLine, string variables, string expected) =>
+        Assert.Equal($"./build.sh {expected}", Invocations.Of(TestInput.Read(commandLine, variables)).Format(Advice.Rerun));
 
     [Theory]
     [InlineData("local", "Deploy --cluster-name other")]
@@ -28,7 +37,7 @@ public sealed partial class PrintedCommandTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Commands_OfAllMessages_AreAcceptedAndMeanTheSameCluster(string profile, string commandLine)
     {
-        var run = new Invocation(profile, commandLine.Split(' '), Setting.Options);
+        var run = Invocations.Of(TestInput.Read(commandLine));
         var commands = Sources.SelectMany(source => AdviceExpression().Matches(source.Code)).Select(ParseAdvice)
             .Where(advice => advice.InheritsOptions(OptionPropagation.Connection))
             .Select(advice => Page.Arguments(run.Format(advice)))
@@ -77,7 +86,7 @@ public sealed partial class PrintedCommandTests
     [Fact]
     public void Command_AfterARunInANewRegion_IsAccepted()
     {
-        var run = new Invocation("local", ["Deploy", "--deploy-region", "xx-north-9", "--new-region", "xx-north-9"], Setting.Options);
+        var run = Invocations.Of(TestInput.Read("Deploy --deploy-region xx-north-9 --new-region xx-north-9"));
 
         var settings = Quorum.Pipeline.GivenSettings.Read(TestInput.Read(Page.Arguments(run.Format(Advice.Status))));
 

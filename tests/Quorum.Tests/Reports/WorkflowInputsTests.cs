@@ -61,7 +61,7 @@ public sealed class WorkflowInputsTests
 
     private string Render(string commandLine, StageResult result, string advice, StopReason? stop = null)
     {
-        Invocation.Current = Setting.InvocationOf("prod", commandLine.Split(' '));
+        Invocation.Current = Invocations.Of("prod", commandLine.Split(' '));
         var report = new RunReport
         {
             ClusterName = "search",

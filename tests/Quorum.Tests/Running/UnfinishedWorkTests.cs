@@ -86,9 +86,9 @@ public sealed class UnfinishedWorkTests
     public void Settings_OnTheCommandLine_AreKeptWhenTheyShapeTheCluster()
     {
         string[] arguments = ["Deploy", "--volume-size", "200", "--cluster-name", "b", "--skip-rules", "green"];
-        var run = Quorum.Input.Settings.Setting.InvocationOf("prod", arguments);
+        var run = Quorum.Input.Settings.Invocations.Of("prod", arguments);
 
-        Assert.Equal([("--volume-size", "200")], run.ConfigurationOptions(Advice.Deploy));
+        Assert.Equal([("--volume-size", "200")], run.ConfigurationOptions(Advice.Deploy).Select(option => (option.Name, option.Value)));
         Assert.Empty(run.ConfigurationOptions(Advice.Snapshot));
     }
 

@@ -193,7 +193,7 @@ public sealed class CheckoutGuardTests : GuardScenario
 
     private static void SetCommandLine(string command)
     {
-        Invocation.Current = Setting.InvocationOf(Lab.DefaultProfile, command.Split(' '));
+        Invocation.Current = Invocations.Of(Lab.DefaultProfile, command.Split(' '));
         Invocation.Current.GetVariable = _ => null;
     }
 

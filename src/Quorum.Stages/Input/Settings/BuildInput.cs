@@ -26,6 +26,9 @@ public sealed record BuildInput(
     /// </summary>
     internal Func<Func<string, string?>, string[], BuildInput>? WithFiles { get; init; }
 
+    /// <summary>The values of the command line, and those of environment variables that differ from what the files say.</summary>
+    internal IReadOnlyList<GivenValue> Overrides { get; init; } = [];
+
     public string Profile => Items(BuildShape.Profile) is [.., var last] ? last : "local";
 
     public IEnumerable<GivenValue> Of(string name) => Values.Where(value => value.Parameter.Name == name);

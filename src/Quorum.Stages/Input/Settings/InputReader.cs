@@ -29,7 +29,9 @@ public static class InputReader
 
         var root = RootOf(FindValue(BuildShape.Root), sources, problems);
         var files = root is null ? [] : FilesOf(root, FindValue(BuildShape.Profile), sources, problems);
-        foreach (var value in files.SelectMany(file => file.Read(build, problems)))
+        var fileValues = files.SelectMany(file => file.Read(build, problems)).ToList();
+        var overrides = values.FindAll(value => value.Place == InputPlace.CommandLine || !RepeatsTheFiles(value));
+        foreach (var value in fileValues)
         {
             if (StillAcceptsValue(value.Parameter)) TakeFromFile(value);
         }
@@ -37,10 +39,14 @@ public static class InputReader
         return new(root ?? sources.WorkingFolder, values, environment.UnknownVariables(), problems)
         {
             WantsAllHelp = commandLine.WantsAllHelp,
+            Overrides = overrides,
             WithFiles = (readFile, names) => Read(build, sources with { ReadFile = readFile }, names),
         };
 
         GivenValue? FindValue(string name) => values.Find(value => value.Parameter.Name == name);
+
+        bool RepeatsTheFiles(GivenValue given) =>
+            fileValues.Find(value => value.Parameter == given.Parameter)?.Normalized(build).Text == given.Text;
 
         // A value that is overridden by a source with higher precedence is not validated, because it has no effect.
         bool StillAcceptsValue(BuildParameter parameter) =>

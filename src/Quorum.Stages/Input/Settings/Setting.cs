@@ -29,25 +29,6 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
            select new Setting(attribute.Parameter ?? property.Name, property, attribute.Propagation),
     ];
 
-    /// <summary>
-    /// Lists each setting's command-line option, and whether Quorum copies the option into the commands that it suggests.
-    /// <c>--infra-options</c> is copied because it can specify where the cluster's Pulumi state is stored.
-    /// </summary>
-    public static IReadOnlyList<(string Name, OptionPropagation Propagation)> Options { get; } =
-    [
-        .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Propagation)),
-        ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", OptionPropagation.Connection),
-    ];
-
-    /// <summary>Describes how this run was started, so that suggested commands can repeat its profile and options.</summary>
-    public static Invocation InvocationOf(string profile, IReadOnlyList<string> arguments)
-    {
-        var switches = All.Zip(Options)
-            .Where(each => each.First.Format.Type == typeof(bool))
-            .Select(each => each.Second.Name);
-        return new(profile, arguments, Options) { Switches = [.. switches] };
-    }
-
     /// <summary>The infrastructure configuration key that stores and validates this setting, or null if there is none.</summary>
     public InfraConfigKey? Key { get; } =
         InfraConfigKeys.All.FirstOrDefault(key => key.Property.Name == Property.Name || key.Property.Name == Parameter);

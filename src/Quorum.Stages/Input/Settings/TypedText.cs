@@ -36,8 +36,8 @@ public static class TypedText
         return [.. closest];
     }
 
-    /// <inheritdoc cref="Invocation.NormalizeName"/>
-    internal static string Normalize(string name) => Invocation.NormalizeName(name);
+    /// <summary>Normalizes an option name for comparison, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
+    internal static string Normalize(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 
     /// <summary>Trims the spaces, line ends and invisible characters that come along when text is copied.</summary>
     internal static string Trim(string text) => text.Trim([' ', .. text.Distinct().Where(IsInvisible)]);

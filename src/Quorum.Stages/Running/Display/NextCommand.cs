@@ -17,7 +17,7 @@ public static partial class NextCommand
     /// <param name="arguments">The command-line arguments of this run.</param>
     public static string For(string text, string profile, IEnumerable<string> arguments)
     {
-        var run = Setting.InvocationOf(profile, [.. arguments]);
+        var run = Invocations.Of(profile, arguments.ToList());
         text = BuildCommandPattern().Replace(text, WithPropagatedOptions);
         return RerunPattern().Replace(text, match => run.Format(ParseAdvice(Advice.Rerun.Target, match)));
 

@@ -35,13 +35,12 @@ internal static class CommandOptions
     }
 
     /// <summary>
-    /// Returns the command-line options to save, so that a resumed run makes the same change. <c>--skip-rules</c> and <c>--allow</c> are
+    /// Returns the options and variables to save, so that a resumed run makes the same change. <c>--skip-rules</c> and <c>--allow</c> are
     /// not saved, because whoever resumes the run must decide again whether to override a safety check.
     /// </summary>
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {
-        var commandLineOptions = Invocation.Current?.ConfigurationOptions(command) ?? [];
-        var options = commandLineOptions
+        var options = RunOption.Join(Invocation.Current?.OptionsToRepeat(command) ?? [])
             .Where(option => command.Options.All(own => own.Name != option.Name))
             .Select(option => new WorkOption(option.Name, option.Value))
             .ToList();

@@ -12,7 +12,7 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     /// <summary>The command's own options, or null if they were too long to store.</summary>
     public IReadOnlyList<WorkOption>? Options { get; init; } = [];
 
-    /// <summary>The command-line settings that a resumed run needs in order to finish the same change.</summary>
+    /// <summary>The settings from options and variables that a resumed run needs in order to finish the same change.</summary>
     public IReadOnlyList<WorkOption> Settings { get; init; } = [];
 
     /// <summary>State that a resumed run needs and cannot read from the cluster. Each command defines its own format.</summary>
@@ -31,7 +31,8 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
 
             var command = Options.Concat(Settings)
                 .Aggregate(Advice.To(Command), (advice, option) => advice.With(option.Name, ExplicitValue(option)));
-            return $"finish it with {command}";
+            var hasSecret = Settings.Any(option => option.Value?.Contains(Redaction.Mark, StringComparison.Ordinal) == true);
+            return $"{(hasSecret ? $"replace {Redaction.Mark} with the original value, and " : "")}finish it with {command}";
         }
     }
 

@@ -1,0 +1,95 @@
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Input.Settings;
+
+/// <summary>Creates a run's <see cref="Invocation"/> from its parsed input, so that no suggested command is read differently.</summary>
+internal static class Invocations
+{
+    public static Invocation Of(BuildInput input)
+    {
+        var profiles = input.Items(BuildShape.Profile);
+        return Of(profiles.Count > 1 ? string.Join('+', profiles) : input.Profile, input.Overrides);
+    }
+
+    /// <summary>Parses a command line without the build's list of targets and parameters, for callers that have only the words.</summary>
+    public static Invocation Of(string profile, IReadOnlyList<string> arguments)
+    {
+        var shape = GuessShape(arguments);
+        var values = new CommandLineReader(shape, arguments, problems: []).Read();
+        return Of(profile, values.Select(value => value.Normalized(shape)).ToList());
+    }
+
+    private static Invocation Of(string profile, IReadOnlyList<GivenValue> values)
+    {
+        var targets = values.FirstOrDefault(value => value.Parameter.Name == BuildShape.Target)?.Items ?? [];
+        var repeated = values.Where(value => value.Parameter.Name != BuildShape.Target && IsRepeated(value)).ToList();
+        var positional = repeated.FindAll(value => targets.Contains(value.Parameter.Follows));
+        var words = targets.SelectMany(
+            target => positional.Where(value => value.Parameter.Follows == target).Select(value => value.Text).Prepend(target));
+
+        var withPairs = repeated.FindAll(value => value.Parameter.Name == InfraOptions.Parameter);
+        var others = repeated.Except(positional).Except(withPairs);
+        return new(profile, [.. words], [.. others.Select(OptionOf), .. PairsOf(withPairs)]);
+    }
+
+    // Other variables belong to the shell or the job in which they are set, and may hold a document or a confirmation.
+    private static bool IsRepeated(GivenValue value) =>
+        value.Place == InputPlace.CommandLine
+        || value.Parameter.Name is BuildShape.Profile or InfraOptions.Parameter
+        || PropagationOf(value) != OptionPropagation.Never;
+
+    private static OptionPropagation PropagationOf(GivenValue value) =>
+        Setting.All.FirstOrDefault(setting => setting.Parameter == value.Parameter.Name)?.Propagation ?? OptionPropagation.Never;
+
+    private static RunOption OptionOf(GivenValue value)
+    {
+        IReadOnlyList<string> words = value switch
+        {
+            { Parameter.Kind: ParameterKind.Switch, Text: "true" } or { Items: [] } => [],
+            { Parameter.Kind: ParameterKind.Array } => value.Items,
+            _ => [value.Text],
+        };
+        return new(value.Parameter.Option, words, PropagationOf(value)) { IsFromVariable = value.Place != InputPlace.CommandLine };
+    }
+
+    /// <param name="sources">The values of <c>InfraOptions</c>, with the highest precedence first.</param>
+    private static IEnumerable<RunOption> PairsOf(List<GivenValue> sources)
+    {
+        var typed = InfraOptions.Pairs(sources.Find(value => value.Place == InputPlace.CommandLine)?.Text);
+        var merged = InfraOptions.Merge(Enumerable.Reverse(sources).Select(value => value.Text));
+        return InfraOptions.Pairs(merged).Select(pair => PairOf(sources[0].Parameter.Option, pair) with
+        {
+            IsFromVariable = !typed.Contains(pair),
+        });
+    }
+
+    // Even a command that only connects to the cluster gets the pairs, because they can say where Pulumi's state is.
+    private static RunOption PairOf(string option, string pair) => pair.Split('=')[0] switch
+    {
+        InfraOptions.BootCommands => new(option, [$"{InfraOptions.BootCommands}={Redaction.Mark}"], OptionPropagation.Configuration),
+        "allow" => new(option, [pair], OptionPropagation.Never),
+        _ => new(option, [pair], OptionPropagation.Connection),
+    };
+
+    /// <summary>Takes each unknown option for a switch if no value follows it, and each word that is no value for a target.</summary>
+    private static BuildShape GuessShape(IReadOnlyList<string> arguments)
+    {
+        List<BuildParameter> parameters =
+        [
+            new(BuildShape.Target, ParameterKind.Names),
+            new(InfraOptions.Parameter, ParameterKind.Pairs),
+            .. Setting.All.Select(setting => Parameter(setting.Parameter, isSwitch: setting.Format.Type == typeof(bool))),
+            .. from word in arguments.Index()
+               where word.Item.StartsWith('-')
+               let next = arguments.ElementAtOrDefault(word.Index + 1)
+               select Parameter(word.Item.TrimStart('-'), isSwitch: next is null || next.StartsWith('-')),
+        ];
+        var targets = arguments.Where((word, index) => !word.StartsWith('-') && !word.Contains('=') && !IsValue(word, index));
+        return new([.. targets.SelectMany(word => word.Split('+'))], parameters);
+
+        bool IsValue(string word, int index) => index > 0 && arguments[index - 1].StartsWith('-') && word is not [>= 'A' and <= 'Z', ..];
+
+        static BuildParameter Parameter(string name, bool isSwitch) => new(name, isSwitch ? ParameterKind.Switch : ParameterKind.Text);
+    }
+}
