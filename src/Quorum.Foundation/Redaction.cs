@@ -59,7 +59,7 @@ public sealed partial class Redaction
         for (var pass = 0; pass < MostPasses; pass++)
         {
             var masked = Base64().Replace(text, encoded => EncodesSecret(encoded.Value) ? Mark : encoded.Value);
-            masked = SecretPatterns.MaskLikely(ApplyToData(masked));
+            masked = MaskAll(masked);
             if (masked == text) return text;
 
             text = masked;
@@ -72,11 +72,10 @@ public sealed partial class Redaction
     /// Masks only what is certainly secret, for data that the user has asked for. A field named <c>token</c> in a document or in the
     /// response of <c>_analyze</c> must arrive unchanged.
     /// </summary>
-    internal string ApplyToData(string text)
-    {
-        foreach (var form in _forms) text = text.Replace(form, Mark, StringComparison.Ordinal);
-        return SecretPatterns.MaskDefiniteSecrets(text);
-    }
+    internal string ApplyToData(string text) => SecretPatterns.MaskInDocument(MaskRegistered(text));
+
+    /// <summary>Masks what is certainly secret, as the plans that earlier releases saved have it masked.</summary>
+    internal string MaskDefinite(string text) => SecretPatterns.MaskDefiniteSecrets(MaskRegistered(text));
 
     /// <summary>Masks each string of a JSON text separately, so that escapes hide no secret and the text remains JSON.</summary>
     internal string ApplyToJson(string json)
@@ -98,13 +97,21 @@ public sealed partial class Redaction
     /// <summary>For a process that plays one cluster after the other, and would get slower with each.</summary>
     internal void Forget() => _forms = [];
 
+    private string MaskAll(string text) => SecretPatterns.MaskLikely(MaskDefinite(text));
+
+    private string MaskRegistered(string text)
+    {
+        foreach (var form in _forms) text = text.Replace(form, Mark, StringComparison.Ordinal);
+        return text;
+    }
+
     private bool EncodesSecret(string base64)
     {
         var bytes = new byte[base64.Length];
         if (!Convert.TryFromBase64String(base64, bytes, out var length) || !Utf8.IsValid(bytes)) return false;
 
         var text = Encoding.UTF8.GetString(bytes, 0, length);
-        return SecretPatterns.MaskLikely(ApplyToData(text)) != text;
+        return MaskAll(text) != text;
     }
 
     private string MaskLiteral(string literal)

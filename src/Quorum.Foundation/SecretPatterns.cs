@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Quorum.Foundation;
@@ -39,8 +41,15 @@ internal static partial class SecretPatterns
     /// <summary>Tells a value from the next word of a sentence.</summary>
     private const string HasDigit = @"(?=\S{0,64}\d)";
 
-    /// <summary>Masks the forms that are secret wherever they appear, even in a document.</summary>
+    /// <summary>Masks the forms that are secret wherever they appear.</summary>
     public static string MaskDefiniteSecrets(string text) => Mask(text, PrivateKey(), Authorization(), UrlLogin());
+
+    /// <summary>Works like <see cref="MaskDefiniteSecrets"/>, but keeps prose such as "Basic 12-month plan".</summary>
+    public static string MaskInDocument(string text)
+    {
+        text = Authorization().Replace(Mask(text, PrivateKey()), match => IsProse(match) ? match.Value : WithoutSecret(match));
+        return Mask(text, UrlLogin());
+    }
 
     /// <summary>Masks the values whose name or position suggests a secret.</summary>
     public static string MaskLikely(string text) => Mask(text, OtherLogin(), UrlSecret(), Header(), Assignment(), Option(), ServiceToken());
@@ -51,6 +60,18 @@ internal static partial class SecretPatterns
     public static bool IsHarmless(string value) => IsPunctuation(value) || HarmlessValue().IsMatch(value);
 
     private static bool IsPunctuation(string value) => value.Length < Redaction.MinLength && !value.Any(char.IsLetterOrDigit);
+
+    private static bool IsProse(Match authorization) =>
+        authorization.Groups["scheme"].Value.Equals("Basic", StringComparison.OrdinalIgnoreCase)
+        && !EncodesLogin(authorization.Groups["secret"].Value);
+
+    private static bool EncodesLogin(string token)
+    {
+        // Padding and a sentence's full stop are ignored. So is the last, incomplete group of four, which is part of the password.
+        var letters = token.Split('=', '.', '~')[0].Replace('+', '-').Replace('/', '_');
+        var decoded = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(letters.AsSpan(0, letters.Length - (letters.Length % 4))));
+        return decoded.IndexOf(':') is > 0 and var colon && !decoded[..colon].Any(ch => char.IsControl(ch) || ch == '\uFFFD');
+    }
 
     private static string Mask(string text, params ReadOnlySpan<Regex> patterns)
     {
@@ -70,7 +91,7 @@ internal static partial class SecretPatterns
 
     // After the header's name any token counts; without the name, only one that is not a plain word.
     [GeneratedRegex("""
-        (\bAuthorization["']?\s*[:=]\s*["']?(Basic|Bearer|ApiKey)\s+ | \b(Basic|Bearer|ApiKey)\s+(?=[a-z]*[0-9+/=]))
+        (\bAuthorization["']?\s*[:=]\s*["']?(?<scheme>Basic|Bearer|ApiKey)\s+ | \b(?<scheme>Basic|Bearer|ApiKey)\s+(?=[a-z]*[0-9+/=]))
         (?<secret>[a-z0-9+/=._~-]{8,})
         """, Options)]
     private static partial Regex Authorization();

@@ -44,7 +44,7 @@ internal static class PlanMasking
         var byHash = currentValues.Select(value => $"{value}").ToLookup(text => ShortHash.Of(text));
 
         // Earlier releases masked only the certain forms, and saved no hashes.
-        var byMask = currentValues.ToLookup(value => Redaction.Shared.ApplyToData($"{value}"));
+        var byMask = currentValues.ToLookup(value => Redaction.Shared.MaskDefinite($"{value}"));
 
         var json = ToJson(earlier);
         foreach (var value in Strings(json).Where(IsMasked).ToList())
