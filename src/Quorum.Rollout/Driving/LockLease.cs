@@ -3,7 +3,7 @@ using Quorum.Foundation;
 namespace Quorum.Rollout.Driving;
 
 /// <summary>
-/// The period after a confirmed heartbeat during which no other run can take the lock. It uses wall-clock time, as other runs do, because a
+/// The period after a confirmed heartbeat during which no other run can take the lock. It uses this machine's wall clock, because a
 /// monotonic clock stops while the machine is suspended.
 /// </summary>
 internal sealed class LockLease(DateTimeOffset renewedAt, LockPolicy policy, IClock clock)

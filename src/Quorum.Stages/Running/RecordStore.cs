@@ -3,6 +3,7 @@ using System.Text.Json;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Aws;
+using Quorum.Foundation;
 using Quorum.Rollout;
 
 namespace Quorum.Running;
@@ -19,6 +20,9 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public const int MaxBytes = 4096;
 
     private const int MaxNamesPerCall = 10;
+
+    /// <summary>AWS's clock. With a client that a team has created itself, it is this machine's clock.</summary>
+    public AwsTime Time => (ssm as IHasAwsTime)?.Time ?? new(SystemClock.Instance);
 
     public static bool Fits(string text) => Encoding.UTF8.GetByteCount(text) <= MaxBytes;
 

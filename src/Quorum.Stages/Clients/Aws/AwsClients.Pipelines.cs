@@ -95,8 +95,10 @@ public sealed partial class AwsClients
     }
 
     private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, AwsClients aws, TeamTags tags, Facts? cache)
-        : AmazonSimpleSystemsManagementClient(config)
+        : AmazonSimpleSystemsManagementClient(config), IHasAwsTime
     {
+        public AwsTime Time => aws.Time;
+
         public override Task<PutParameterResponse> PutParameterAsync(
             PutParameterRequest request, CancellationToken cancellationToken = default) =>
             tags.PutAsync(request, () => base.PutParameterAsync(request, cancellationToken));
@@ -118,6 +120,7 @@ public sealed partial class AwsClients
             base.CustomizeRuntimePipeline(pipeline);
             PacedRetries.AddTo(pipeline, Config, aws._rateLimiter);
             SafeRetries.AddTo(pipeline);
+            aws.Time.LearnFrom(pipeline);
             pipeline.AddHandler(aws._parameters.NewRecorder());
             pipeline.AddHandler(new AwsChanges(aws.Changes));
             if (cache is not null) pipeline.AddHandler(new SharedReads(cache));

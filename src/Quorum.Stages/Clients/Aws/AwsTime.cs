@@ -6,6 +6,12 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws;
 
+/// <summary>A client whose responses teach an <see cref="AwsTime"/>.</summary>
+internal interface IHasAwsTime
+{
+    AwsTime Time { get; }
+}
+
 /// <summary>Tells the time on AWS's clock, which it learns from the <c>Date</c> header of AWS's responses.</summary>
 internal sealed class AwsTime(IClock clock)
 {

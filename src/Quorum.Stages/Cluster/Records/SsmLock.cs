@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Local;
 using Quorum.Rollout;
@@ -12,7 +11,8 @@ namespace Quorum.Cluster.Records;
 /// <summary>Stores the cluster lock in one SSM parameter.</summary>
 /// <remarks>SSM has no compare-and-set, so the parameter's version numbers decide a race: if two runs read version 4 and both write, the
 /// run that creates version 5 gets the lock. Releasing the lock writes a "free" value, because a deleted parameter cannot be created again
-/// for 30 seconds.</remarks>
+/// for 30 seconds. Heartbeats are stored and judged in AWS's time, because the runs' clocks may differ. Callers use their own clock.
+/// </remarks>
 internal sealed class SsmLock(RecordStore records)
 {
     private const int MaxAttempts = 3;
@@ -23,20 +23,22 @@ internal sealed class SsmLock(RecordStore records)
     /// </summary>
     private static readonly LockText ReleasedValue = new("somebody who removed it", "", DateTimeOffset.UnixEpoch, "", 0);
 
+    private TimeSpan AwsOffset => records.Time.Offset;
+
     public Task<LockAnswer> AcquireAsync(
         LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
         WriteIfAsync(
-            current => current.Token == owner.Token || !IsAlive(current, now, expiry), HeldBy(owner, now), cancellation);
+            current => current.Token == owner.Token || !IsAlive(current, now, expiry), () => HeldBy(owner, now), cancellation);
 
     public Task<LockAnswer> HeartbeatAsync(LockOwner owner, DateTimeOffset now, CancellationToken cancellation) =>
-        WriteIfAsync(current => current.Token == owner.Token, HeldBy(owner, now), cancellation);
+        WriteIfAsync(current => current.Token == owner.Token, () => HeldBy(owner, now), cancellation);
 
     public Task ReleaseAsync(LockOwner owner, CancellationToken cancellation) =>
-        WriteIfAsync(current => current.Token == owner.Token, ReleasedValue, cancellation);
+        WriteIfAsync(current => current.Token == owner.Token, () => ReleasedValue, cancellation);
 
     /// <summary>Releases the lock, whoever holds it.</summary>
     public Task ForceReleaseAsync(CancellationToken cancellation) =>
-        WriteIfAsync(current => current.Token != ReleasedValue.Token, ReleasedValue, cancellation);
+        WriteIfAsync(current => current.Token != ReleasedValue.Token, () => ReleasedValue, cancellation);
 
     public async Task<string?> HolderAsync(DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation)
     {
@@ -44,21 +46,23 @@ internal sealed class SsmLock(RecordStore records)
         return IsAlive(current, now, expiry) ? current.Name : null;
     }
 
+    /// <param name="createNext">Called after the read, whose response tells AWS's time.</param>
     private async Task<LockAnswer> WriteIfAsync(
-        Func<LockText, bool> mayOverwrite, LockText next, CancellationToken cancellation)
+        Func<LockText, bool> mayOverwrite, Func<LockText> createNext, CancellationToken cancellation)
     {
         for (var attempts = 0; attempts < MaxAttempts; attempts++)
         {
             var (current, version, writtenAt) = await ReadAsync(cancellation);
-            if (!mayOverwrite(current)) return new(false, current.Name, current.Heartbeat);
+            if (!mayOverwrite(current)) return new(false, current.Name, current.Heartbeat - AwsOffset);
 
+            var next = createNext();
             var text = JsonSerializer.Serialize(next with { Follows = version }, RollJson.Default.LockText);
             var writtenVersion = await records.WriteAsync(RecordName.Lock, text, cancellation, overwrite: version > 0);
             if (writtenVersion != version + 1) continue;
 
             // A holder that did not release the lock may have worked on after its last heartbeat.
             var formerHolderEndedAt = current.Token == ReleasedValue.Token ? writtenAt : next.Heartbeat;
-            return new(true, next.Name, next.Heartbeat) { FormerHolderEnded = formerHolderEndedAt };
+            return new(true, next.Name, next.Heartbeat - AwsOffset) { FormerHolderEnded = formerHolderEndedAt - AwsOffset };
         }
         throw new TransientPortException(
             $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: "
@@ -80,7 +84,7 @@ internal sealed class SsmLock(RecordStore records)
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);
 
             // A missing version may be the winner's. It can be ignored only when a lock of that age would have expired.
-            if (earlier is null && HttpTransport.Clock.Now - writtenAt <= Policy.Default.Lock.Expiry) throw VersionNotVisibleError(before);
+            if (earlier is null && records.Time.Now - writtenAt <= Policy.Default.Lock.Expiry) throw VersionNotVisibleError(before);
             if (earlier is null) break;
 
             current = Parse(earlier);
@@ -95,10 +99,10 @@ internal sealed class SsmLock(RecordStore records)
     private static LockText Parse(Parameter? parameter) =>
         RecordStore.Parse<LockText>(parameter?.Value, RollJson.Default.Options) ?? ReleasedValue;
 
-    private static LockText HeldBy(LockOwner owner, DateTimeOffset now) =>
-        new(owner.Name, owner.Token, now, Processes.HostIdentity, Environment.ProcessId);
+    private LockText HeldBy(LockOwner owner, DateTimeOffset now) =>
+        new(owner.Name, owner.Token, now + AwsOffset, Processes.HostIdentity, Environment.ProcessId);
 
     /// <summary>Returns false if the lock has expired, or if its holder's process has certainly exited.</summary>
-    private static bool IsAlive(LockText current, DateTimeOffset now, TimeSpan expiry) =>
-        now - current.Heartbeat <= expiry && !Processes.HasExited(current.Host, current.Process);
+    private bool IsAlive(LockText current, DateTimeOffset now, TimeSpan expiry) =>
+        now + AwsOffset - current.Heartbeat <= expiry && !Processes.HasExited(current.Host, current.Process);
 }
