@@ -13,22 +13,26 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
 {
     public string Folder { get; } = folder;
 
+    /// <summary>If set, a file that cannot be written is a warning instead of an error. Use it for reports, which no run depends on.</summary>
+    internal Action<string>? Warn { get; init; }
+
     /// <returns>The file's path.</returns>
     public string WriteText(string name, string text)
     {
         var path = PathOf(name);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        var masked = Path.GetExtension(name) == ".json" ? redaction.ApplyToJson(text) : redaction.Apply(text);
-        var temporary = $"{path}.{Guid.NewGuid():N}.tmp";
         try
         {
-            File.WriteAllText(temporary, masked, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
-            File.Move(temporary, path, overwrite: true);
+            Replace(path, Path.GetExtension(name) == ".json" ? redaction.ApplyToJson(text) : redaction.Apply(text));
         }
-        finally
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            File.Delete(temporary);
+            // An earlier run's file would be taken for this run's.
+            var remains = TryDelete(path) ? "" : " The file that is there belongs to an earlier run.";
+            if (Warn is null) throw;
+
+            Warn($"Warning: {Path.GetFileName(Folder)}/{name} could not be written: {error.Message.TrimEnd('.')}.{remains}");
         }
+
         return path;
     }
 
@@ -51,6 +55,34 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
     public string Save(StageOutcome outcome) => WriteJson($"{outcome.Stage}.json", outcome, StageOutcomeJson.Default.StageOutcome);
 
     public StageOutcome? Load(string stage) => ReadJson($"{stage}.json", StageOutcomeJson.Default.StageOutcome);
+
+    private static void Replace(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        var temporary = $"{path}.{Guid.NewGuid():N}.tmp";
+        try
+        {
+            File.WriteAllText(temporary, text, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
+            File.Move(temporary, path, overwrite: true);
+        }
+        finally
+        {
+            TryDelete(temporary);
+        }
+    }
+
+    private static bool TryDelete(string path)
+    {
+        try
+        {
+            if (File.Exists(path)) File.Delete(path);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private string PathOf(string name)
     {

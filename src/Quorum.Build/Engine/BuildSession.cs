@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Quorum.Build.Targets;
 using Quorum.Clients.Aws;
@@ -29,14 +30,14 @@ internal sealed class BuildSession
         Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
     private readonly ConsoleDisplay _display;
     private readonly CommandRunner _runner;
-    private readonly bool _hasViewCommand;
+    private readonly IReadOnlyList<Command> _plan;
     private Command? _running;
 
     /// <param name="showsAllProgress">Whether to show every item of every stage, as with <c>--verbosity verbose</c>.</param>
     public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool showsAllProgress, bool hasOwnTargets)
     {
         Commands = new(input);
-        _hasViewCommand = plan.Any(command => command.IsView);
+        _plan = plan;
         _display = new(_console, DataOutput.Stdout) { ShowsAllProgress = showsAllProgress };
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
@@ -85,26 +86,20 @@ internal sealed class BuildSession
     /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
     public void PrintLast(string line) => _finalLines.Add(line);
 
-    /// <summary>
-    /// Returns whether to write a report for a stage. Returns false if the stage only started the embedded AWS for a read-only command.
-    /// </summary>
-    private bool IsWorthAReport(StageOutcome outcome) =>
-        !_hasViewCommand || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
-
     /// <summary>Prints the summary, writes the reports, and lists the targets that did not run.</summary>
-    public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
+    /// <param name="failures">The targets that have failed outside a command, with their messages.</param>
+    public void Finish(IEnumerable<(string, string)> failures, IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {
         // Release the cluster's deployment lock. It may still be held if a custom target failed between two of Quorum's targets.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        var reports = new RunReports(Settings, _runner.Results, _runner.Subject, _console);
-        var outcomes = _display.Outcomes;
-        reports.ShowVerify();
-        RunSummary.WriteEnd(_console, _runner.Subject, [.. outcomes, .. _display.FailedViewCommands], hasReport: outcomes.Count > 1);
-        if (outcomes.Exists(IsWorthAReport)) reports.Write(outcomes, _display.Failure);
-
-        if (skipped.Count > 0) _console.Say($"Skipped: {string.Join(", ", skipped)}");
-        notRun = [.. notRun.Except(outcomes.Select(outcome => outcome.Stage))];
-        if (notRun.Count > 0) _console.Say($"Not run: {string.Join(", ", notRun)}");
+        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
+        var ending = new RunEnding(_runner, _display, _console, github)
+        {
+            // A run without any of Quorum's commands is the team's own, and Nuke has reported it.
+            OtherFailures = _plan.Count == 0 ? [] : [.. failures],
+            HasView = _plan.Any(command => command.IsView),
+        };
+        ending.Tell(skipped, notRun);
         foreach (var line in _finalLines) _console.Say(line);
         foreach (var signal in _signals) signal.Dispose();
     }
@@ -116,7 +111,7 @@ internal sealed class BuildSession
         context.Cancel = true;
         var command = _running;
         var code = context.Signal == PosixSignal.SIGINT ? SigIntExitCode : SigTermExitCode;
-        if (command is null || _interrupted.IsCancellationRequested) Environment.Exit(code);
+        if (command is null || _interrupted.IsCancellationRequested) Exit(code);
 
         if (!command.RunsUntilInterrupted)
         {
@@ -135,6 +130,13 @@ internal sealed class BuildSession
         DataOutput.Stderr.Say(
             $"The command did not stop within {limit.TotalSeconds:0} s of the interrupt, and was killed. "
             + "Run the same command to continue.");
+        Exit(code);
+    }
+
+    [DoesNotReturn]
+    private void Exit(int code)
+    {
+        if (_runner.Context.Aws.StoppedSlots.Notice is { } notice) DataOutput.Stderr.Say(notice);
         Environment.Exit(code);
     }
 }

@@ -80,10 +80,12 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     public void OnTargetFailed(ExecutableTarget target) => build.ExitCode = _session?.ExitCode ?? build.ExitCode;
 
     public void OnBuildFinished() => _session?.Finish(
+        RedactedLog.Failures.IntersectBy(TargetsThatAre(ExecutionStatus.Failed), failure => failure.Target),
         [.. build.SkippedTargets.Select(target => target.Name)],
-        [.. build.ExecutionPlan
-            .Where(target => target.Status == ExecutionStatus.NotRun)
-            .Select(target => target.Name)]);
+        TargetsThatAre(ExecutionStatus.NotRun));
+
+    private List<string> TargetsThatAre(ExecutionStatus status) =>
+        [.. build.ExecutionPlan.Where(target => target.Status == status).Select(target => target.Name)];
 
     // After "Deploy --cluster-name x", a plain "Status" or "LocalDown" applies to cluster x.
     private bool UsesExistingClusterName(IReadOnlyCollection<ExecutableTarget> plan) =>

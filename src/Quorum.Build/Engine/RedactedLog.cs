@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorum.Foundation;
 using Serilog;
 using Serilog.Core;
@@ -14,6 +15,9 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     private const string AlreadyReportedKey = "quorum:told";
     private static readonly MessageTemplateParser Parser = new();
     private static ILogger? _installed;
+
+    /// <summary>The errors that Nuke has logged and no command has reported. Nuke's extensions get no other access to a target's error.</summary>
+    public static ConcurrentQueue<(string Target, string Message)> Failures { get; } = [];
 
     /// <summary>
     /// Keeps an error out of the log, because the final summary shows it in full. Nuke would otherwise repeat it with a stack trace.
@@ -34,6 +38,8 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     public void Emit(LogEvent logEvent)
     {
         if (IsAlreadyReported(logEvent.Exception)) return;
+        if (logEvent is { Level: LogEventLevel.Error, Exception: { } failure } && TargetOf(logEvent) is { } target)
+            Failures.Enqueue((target, failure.Message));
 
         var text = logEvent.RenderMessage();
         var error = logEvent.Exception?.ToString();
@@ -50,6 +56,8 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
         var exception = redactedError is null ? null : new RedactedException(redactedError);
         inner.Write(new LogEvent(logEvent.Timestamp, logEvent.Level, exception, template, []));
     }
+
+    private static string? TargetOf(LogEvent logEvent) => (logEvent.Properties.GetValueOrDefault("TargetName") as ScalarValue)?.Value as string;
 
     // In verbose mode, Nuke logs each call of its own extensions. Dozens of these lines would bury the details that the user asked for.
     private static bool IsExtensionTrace(LogEvent logEvent) =>

@@ -63,7 +63,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
 
         var result = await exercise.RunAsync(run.Cancellation);
 
-        run.Context.Artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
+        run.Context.Reports.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
         run.Results.Store(result);
         return StageOutcome.Changed(
             Name,

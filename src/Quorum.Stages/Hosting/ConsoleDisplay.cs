@@ -25,7 +25,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
 
     public List<StageOutcome> FailedViewCommands { get; } = [];
 
-    /// <summary>The error of the first stage that failed, or an empty string if no stage failed.</summary>
+    /// <summary>The error of the first command that failed, or an empty string if none has.</summary>
     public string Failure { get; private set; } = "";
 
     /// <exception cref="StageException">The command failed. The message and the remedy can be shown to the user as they are.</exception>
@@ -53,7 +53,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
             if (command.IsView) FailedViewCommands.Add(outcome);
             else Show(outcome, context);
 
-            if (!command.IsView && Failure.Length == 0) Failure = Redaction.Shared.Apply($"{failure}");
+            if (Failure.Length == 0) Failure = Redaction.Shared.Apply($"{failure}");
             throw failure;
         }
 
@@ -64,8 +64,8 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
     private void Show(StageOutcome outcome, StageContext context)
     {
         Outcomes.Add(outcome);
-        context.Artifacts.Save(outcome);
         RunSummary.WriteStage(console, outcome);
+        new ArtifactStore(context.Settings.ArtifactsFolder, Redaction.Shared) { Warn = line => console.Say(line) }.Save(outcome);
     }
 
     /// <summary>Converts an exception into an error for the user, with a suggested next command.</summary>

@@ -139,7 +139,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
             var instances = new SlotsWithoutInstance(context, cluster.Infra);
             report = history.Report();
-            if (report is not null) context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
+            if (report is not null) context.Reports.WriteText("roll.json", report.ToJson() + "\n");
 
             if (history.Rolls is [.., { End: RollEnd.Halted or RollEnd.RolledBack } failed])
                 await RetakePartialSnapshotsAsync(failed, progress, cancellation);

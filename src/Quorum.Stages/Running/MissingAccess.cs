@@ -28,6 +28,11 @@ public static class MissingAccess
     /// <returns>Null unless the error or an inner error reports missing or expired credentials.</returns>
     internal static StageException? ExplainAwsError(Exception error) => FromExceptionType(error) ?? FromMessage(error);
 
+    /// <summary>Returns true if an error's text says that the run's credentials have expired, or could not be renewed.</summary>
+    internal static bool QuotesEndedSession(string text) => QuotesExpiry(text) || NoCredentialsException.IsQuotedIn(text);
+
+    private static bool QuotesExpiry(string text) => ExpiredTokenCodes.Any(code => text.Contains($"{code}: ", StringComparison.Ordinal));
+
     private static StageException? FromExceptionType(Exception? error) => error switch
     {
         // Never replace a failed roll's error with a general message about credentials. The user needs the original, which reports the
@@ -47,8 +52,7 @@ public static class MissingAccess
     {
         if (error is not StageException { Message: var text }) return null;
 
-        var hasExpired = ExpiredTokenCodes.Any(code => text.Contains($"{code}: ", StringComparison.Ordinal));
-        if (hasExpired) return new(text, ExpiredCredentialsRemedy(), error);
+        if (QuotesExpiry(text)) return new(text, ExpiredCredentialsRemedy(), error);
 
         return NoCredentialsException.IsQuotedIn(text) ? new(text, MissingCredentialsRemedy(), error) : null;
     }

@@ -45,7 +45,11 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     /// <summary>Shows a message to the user immediately, separate from a command's data output.</summary>
     internal Action<string> Say { get; set; } = line => Console.Error.WriteLine(line);
 
+    /// <summary>Writes the files that a command exists to produce. The command fails without them.</summary>
     internal ArtifactStore Artifacts => new(Settings.ArtifactsFolder, Redaction.Shared);
+
+    /// <summary>Writes the files that only report on a run. A failure is a warning.</summary>
+    internal ArtifactStore Reports => new(Settings.ArtifactsFolder, Redaction.Shared) { Warn = Say };
 
     internal RecordStore Records => new(Aws.Ssm, Settings.ParameterPath);
 

@@ -154,7 +154,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         if (Json)
         {
             var text = StatusView.Json(await ReadAsync());
-            run.Context.Artifacts.WriteText("status.json", text + "\n");
+            run.Context.Reports.WriteText("status.json", text + "\n");
             run.Output.Print(Redaction.Shared.ApplyToJson(text));
         }
         else if (Watch)

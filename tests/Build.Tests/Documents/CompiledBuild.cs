@@ -68,9 +68,11 @@ internal sealed class CompiledBuild
         return run.All;
     }
 
-    public Task<ProcessResult> TryRunAsync(params string[] arguments)
+    public Task<ProcessResult> TryRunAsync(params string[] arguments) => TryRunAsync(variables: null, arguments);
+
+    public Task<ProcessResult> TryRunAsync(IReadOnlyDictionary<string, string?>? variables, params string[] arguments)
     {
-        var start = _copy.StartOf(null, arguments);
+        var start = _copy.StartOf(variables, arguments);
         start.ArgumentList[0] = _copy.At($"{Output}/_build.dll");
         return ProcessRun.RunAsync(start);
     }

@@ -75,6 +75,7 @@ public sealed partial class AwsClients
             LockFence.AddTo(pipeline, aws.LockCheckAsync);
             SafeRetries.AddTo(pipeline);
             pipeline.AddHandler(aws.NewTags());
+            pipeline.AddHandler(aws.StoppedSlots.NewRecorder());
             pipeline.AddHandler(new AwsChanges(aws.Changes));
             pipeline.AddHandler(new SharedReads(aws.Facts));
         }

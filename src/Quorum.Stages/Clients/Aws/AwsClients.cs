@@ -61,6 +61,8 @@ public sealed partial class AwsClients : IDisposable
     /// <summary>Receives a notification from the AWS and Elasticsearch clients before each write request.</summary>
     internal WriteNotifier Changes { get; } = new();
 
+    internal StoppedSlots StoppedSlots { get; } = new();
+
     /// <summary>The cache of what this run has read through these clients.</summary>
     internal Facts Facts { get; } = new(() => HttpTransport.Clock.Now, MayBeTransient);
 

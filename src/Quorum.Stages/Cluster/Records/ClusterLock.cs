@@ -91,7 +91,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private async Task AcquireAsync(CancellationToken cancellation)
     {
         var policy = RollPolicies.For(context.Settings);
-        var rollLock = new RollLock(context.Store, _owner, context.PlainClock, policy, NoEvents.Instance)
+        var rollLock = new RollLock(context.Store, _owner, context.PlainClock, policy, new SessionWatch(context))
         {
             OnLost = OnLockLost,
             OnWaiting = holder => context.Say(
@@ -132,5 +132,21 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     {
         LostTo = holder;
         _ = _lockLost.CancelAsync();
+    }
+
+    /// <summary>Warns once when a heartbeat finds the session expired. Pulumi's provider would retry for up to an hour in silence.</summary>
+    private sealed class SessionWatch(StageContext context) : IRollEvents
+    {
+        private bool _hasWarned;
+
+        public void Troubled(DateTimeOffset at, string what)
+        {
+            if (_hasWarned || !context.Lock.IsHeld || !MissingAccess.QuotesEndedSession(what)) return;
+
+            _hasWarned = true;
+            context.Say(
+                "Warning: the AWS session has expired, so this run cannot finish its work. It is safe to stop it with Ctrl+C, "
+                    + $"twice if it keeps waiting. Then log in again, and run {Advice.Rerun}");
+        }
     }
 }

@@ -109,11 +109,13 @@ internal sealed class PulumiSession(QuorumSettings settings)
                 + $"(in GitHub Actions, set the secret PULUMI_ACCESS_TOKEN); see {Advice.Docs("getting-to-aws")}",
                 failed);
 
-        var log = new ArtifactStore(settings.ArtifactsFolder, Redaction.Shared).WriteText("pulumi.log", failed.Message);
+        string? warning = null;
+        var reports = new ArtifactStore(settings.ArtifactsFolder, Redaction.Shared) { Warn = text => warning = text };
+        var log = reports.WriteText("pulumi.log", failed.Message);
         return StackException.Of(
             $"Pulumi could not {verb} the stack {settings.Profile}",
             causes is [_, ..] ? causes : [ErrorOutput(failed)],
-            $"Pulumi's complete output is in {Path.GetRelativePath(settings.Root, log)}",
+            warning ?? $"Pulumi's complete output is in {Path.GetRelativePath(settings.Root, log)}",
             failed);
     }
 

@@ -1,0 +1,94 @@
+using Quorum.Clients.Git;
+using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Reporting;
+using Quorum.Reports;
+using Quorum.Running.Display;
+using Quorum.Smoke;
+using Quorum.Verification;
+using Spectre.Console;
+
+namespace Quorum.Build.Engine;
+
+/// <summary>
+/// Tells how a run has ended: on the console, in <c>artifacts/</c>, and in a GitHub job's summary and outputs. All of them get the same
+/// list of failures, so that they agree with each other and with the exit code.
+/// </summary>
+internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IAnsiConsole console, GitHubActions github)
+{
+    /// <summary>The failures that no command of Quorum has reported, such as those of a team's own targets.</summary>
+    public IReadOnlyList<(string Target, string Message)> OtherFailures { get; init; } = [];
+
+    /// <summary>Whether the run has a command that only displays information. Starting the embedded AWS for it is not worth a report.</summary>
+    public bool HasView { get; init; }
+
+    private ArtifactStore Reports => new(runner.Context.Settings.ArtifactsFolder, Redaction.Shared) { Warn = line => console.Say(line) };
+
+    private List<StageOutcome> Stages => [.. display.Outcomes, .. display.FailedViewCommands, .. OtherFailures.Select(AsOutcome)];
+
+    private string? StoppedSlots => Stages.Exists(stage => stage.Result == StageResult.Failed) ? runner.Context.Aws.StoppedSlots.Notice : null;
+
+    public void Tell(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
+    {
+        ShowVerify();
+        var isWorthAReport = OtherFailures.Count > 0 || display.Outcomes.Exists(IsWorthAReport);
+        var report = isWorthAReport ? CreateReport() : null;
+        var hasReportFile = report is not null && TryWriteFiles(report);
+        RunSummary.WriteEnd(console, runner.Subject, Stages, hasReport: hasReportFile && Stages.Count > 1);
+        if (report is not null && github.IsActive) TellGitHub(report);
+
+        if (skipped.Count > 0) console.Say($"Skipped: {string.Join(", ", skipped)}");
+        notRun = [.. notRun.Except(Stages.Select(outcome => outcome.Stage))];
+        if (notRun.Count > 0) console.Say($"Not run: {string.Join(", ", notRun)}");
+        if (StoppedSlots is { } notice) console.Say(notice);
+    }
+
+    public RunReport CreateReport()
+    {
+        var others = OtherFailures.Select(failure => $"{failure.Target} failed: {Redaction.Shared.Apply(failure.Message)}");
+        string?[] failures = [display.Failure, .. others, StoppedSlots];
+        var failure = string.Join(Environment.NewLine, failures.Where(text => text is [_, ..]));
+        return new RunReporter(runner.Context.Settings, runner.Results, runner.Subject).Report(Stages, failure, runner.Context.Clock.Now);
+    }
+
+    private bool IsWorthAReport(StageOutcome outcome) => !HasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
+
+    private StageOutcome AsOutcome((string Target, string Message) failure) =>
+        new(failure.Target, StageResult.Failed, Redaction.Shared.Apply(failure.Message), [], runner.Context.Clock.Now, default, []);
+
+    /// <summary>Prints the results of <c>./build.sh Verify</c>, if there are any, and saves them as JSON.</summary>
+    private void ShowVerify()
+    {
+        if (runner.Results.Of<VerifyResult>() is not { } result) return;
+
+        var settings = runner.Context.Settings;
+        VerifyView.Write(console, $"{settings.ClusterName} ({settings.Profile})", result);
+        Reports.WriteJson("verify-checks.json", result, VerifyJson.Default.VerifyResult);
+    }
+
+    private bool TryWriteFiles(RunReport report)
+    {
+        if (report.Smoke is { } smoke) Reports.WriteJson("smoke.json", smoke, SmokeJson.Default.SmokeResult);
+        return File.Exists(Reports.WriteText(HtmlReport.FileName, HtmlReport.Render(report)));
+    }
+
+    private void TellGitHub(RunReport report)
+    {
+        if (!report.Succeeded) github.Annotate(AnnotationLevel.Error, report.Failure, report.Headline);
+        else if (report.Subject.IsDryRun) github.Annotate(AnnotationLevel.Notice, "A dry run: nothing was changed.", "Dry run");
+        foreach (var warning in report.Warnings) github.Annotate(AnnotationLevel.Warning, warning);
+
+        try
+        {
+            // The outputs come first, because later jobs depend on them.
+            new StepOutputs(github, runner.Results).Write(report);
+            github.AppendSummary(StepSummary.Render(report));
+            var inputs = new WorkflowInputs(Environment.GetEnvironmentVariable, new Checkout(runner.Context.Settings.Root).Head);
+            github.AppendSummary(inputs.Render(report));
+        }
+        catch (IOException error)
+        {
+            console.Say($"Warning: the job's summary or outputs could not be written: {error.Message}");
+        }
+    }
+}
