@@ -52,18 +52,6 @@ internal sealed partial class Lab
 {
     private static readonly BuildShape Build = BuildMembers.ShapeOf(typeof(QuorumBuild));
 
-    /// <summary>Maps each target that includes other targets to the sequence of targets that it runs.</summary>
-    private static readonly Dictionary<string, string> TargetSequences = new()
-    {
-        ["Deploy"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
-        ["RollService"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService",
-        ["SmokeTestCluster"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
-        ["PushToEcr"] = "LocalUp BuildImage PushToEcr",
-        ["ProvisionInfra"] = "LocalUp ProvisionInfra",
-        ["Plan"] = "LocalUp Plan",
-        ["Rollback"] = "Rollback Smoke",
-    };
-
     private readonly StringBuilder _transcript = new();
     private LabRun? _lastRun;
     private Func<RunReport>? _createReport;
@@ -152,13 +140,12 @@ internal sealed partial class Lab
 
     private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunHooks hooks)
     {
-        var targets = input.Targets.SelectMany(target => TargetSequences.GetValueOrDefault(target, target).Split(' '))
-            .Except(input.Items(BuildShape.Skip));
-        if (hooks.Role is not null || SettingsOf(input).Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
+        var settings = SettingsOf(input);
+        var targets = TargetOrder.Of(input.Targets).Except(input.Items(BuildShape.Skip));
+        if (hooks.Role is not null || settings.Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
 
-        var settings = SettingsOf(input);
         var warnings = GivenSettings.ProfileProblems(settings).Concat(GivenSettings.SlotProblems(settings, plan));
         foreach (var warning in warnings) screen.Write($"Warning: {warning}\n");
 
@@ -188,11 +175,12 @@ internal sealed partial class Lab
         }
         finally
         {
-            RunSummary.WriteEnd(console, runner.Subject, [.. display.Outcomes, .. display.FailedViewCommands], hasReport: false);
-            var reporter = new RunReporter(runner.Context.Settings, runner.Results, runner.Subject);
+            var github = new GitHubActions(hooks.Variables.GetValueOrDefault, TextWriter.Null, Redaction.Shared);
+            var ending = new RunEnding(runner, display, console, github) { HasView = plan.Any(command => command.IsView) };
+            ending.Tell(skipped: [], notRun: []);
             hooks.OnEnded?.Invoke(runner.Results);
             _results = runner.Results;
-            _createReport = () => reporter.Report(display.Outcomes, display.Failure, Clock.Now);
+            _createReport = ending.CreateReport;
         }
     }
 
