@@ -54,7 +54,7 @@ internal sealed partial class Lab
 
     public async Task TerminateAsync(IEnumerable<Instance> instances)
     {
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         await aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = [.. instances.Select(instance => instance.InstanceId)] });
     }
 
@@ -64,7 +64,7 @@ internal sealed partial class Lab
     /// <summary>Returns the instance that received the latest SSM command.</summary>
     public async Task<Instance> LastSsmTargetAsync()
     {
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         var last = (await aws.Ssm.ListCommandInvocationsAsync(new())).CommandInvocations.MaxBy(command => command.RequestedDateTime)!;
         var found = await aws.Ec2.DescribeInstancesAsync(new DescribeInstancesRequest { InstanceIds = [last.InstanceId] });
         return found.Reservations.Single().Instances.Single();
@@ -73,7 +73,7 @@ internal sealed partial class Lab
     /// <summary>Returns the ARN and revision of every running task. A deployment without changes must not alter this list.</summary>
     public async Task<IReadOnlyList<string>> TasksAsync()
     {
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         var tasks = await new EcsClusterReader(aws.Ecs, Settings.EcsClusterName).TasksAsync([DesiredStatus.RUNNING], default);
         return
         [
@@ -92,7 +92,7 @@ internal sealed partial class Lab
     /// <summary>Returns the tasks that stopped within the last hour.</summary>
     public async Task<IReadOnlyList<Amazon.ECS.Model.Task>> StoppedTasksAsync()
     {
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         return await new EcsClusterReader(aws.Ecs, Settings.EcsClusterName).TasksAsync([DesiredStatus.STOPPED], default);
     }
 
@@ -102,7 +102,7 @@ internal sealed partial class Lab
     /// <summary>Returns the instances that have the specified state and tag key. The default tag selects the slots' instances.</summary>
     public async Task<IReadOnlyList<Instance>> InstancesAsync(string state, string tag = "quorum:slot")
     {
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         var found = await aws.Ec2.DescribeInstancesAsync(new DescribeInstancesRequest
         {
             Filters = [new Filter("tag-key", [tag]), new Filter("instance-state-name", [state])],
@@ -112,7 +112,7 @@ internal sealed partial class Lab
 
     public async Task<ClusterLogin?> LoginAsync(ClusterUse use)
     {
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         var names = new SecretNames(Settings.ParameterPath, Settings.ClusterName);
         return await new LoginReader(new SecretStore(aws.Ssm, new Redaction()), names).ReadAsync(use, default);
     }

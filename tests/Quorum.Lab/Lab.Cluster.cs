@@ -135,7 +135,7 @@ internal sealed partial class Lab
     public async Task StopAsync(params string[] slots)
     {
         await SetDesiredCountAsync(0, slots);
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         var ecs = new EcsClusterReader(aws.Ecs, Settings.EcsClusterName);
         await UntilAsync(async () => (await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], Cancellation))
             .All(task => task.LastStatus == "STOPPED" || !slots.Contains(task.Group.Split(':')[^1])));
@@ -178,7 +178,7 @@ internal sealed partial class Lab
 
     private async Task SetDesiredCountAsync(int tasks, string[] slots)
     {
-        using var aws = new AwsClients(Settings);
+        using var aws = new AwsClients(Settings, Clock);
         foreach (var slot in slots)
             await aws.Ecs.UpdateServiceAsync(
                 new() { Cluster = Settings.EcsClusterName, Service = slot, DesiredCount = tasks }, Cancellation);

@@ -24,7 +24,7 @@ internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClien
 
     private static async Task<RollMeasurement> RunAsync(Lab lab, bool waitsForShards)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var client = await lab.ClientAsync();
         var script = new ScriptedRoll(lab, client, aws);
         var before = await lab.TasksBySlotAsync();

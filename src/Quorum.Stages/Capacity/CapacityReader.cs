@@ -76,7 +76,7 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
         return TierForecast.From(tier, Tier.Sum([.. finishedHours]));
 
         Task<Dictionary<string, double[]>> HistoryAsync(string metric, string[] slots, int hours) =>
-            SlotMetrics.ReadHourlyMaximaAsync(settings, metric, slots, hour.AddHours(-hours), hours + 1, cancellation);
+            SlotMetrics.ReadHourlyMaximaAsync(settings, clock, metric, slots, hour.AddHours(-hours), hours + 1, cancellation);
     }
 
     private static string DescribeReadFailure(Exception failure)

@@ -59,7 +59,7 @@ internal sealed record LocalUpCommand : Command
 
         RequireRuntime(requested, health, engine);
         var resolved = ResolvedSettings.Of(localSettings, health);
-        await RequireNoOtherClusterAsync(localSettings, run.Cancellation);
+        await RequireNoOtherClusterAsync(localSettings, run.Context.Clock, run.Cancellation);
         run.Results.Settings = resolved with { LocalKibanaImage = engine.KibanaImage };
 
         (string, string)[] facts =
@@ -118,13 +118,13 @@ internal sealed record LocalUpCommand : Command
     }
 
     /// <summary>Fails if the user tries to add a second cluster to the embedded AWS, which supports only one.</summary>
-    private static async Task RequireNoOtherClusterAsync(QuorumSettings localSettings, CancellationToken cancellation)
+    private static async Task RequireNoOtherClusterAsync(QuorumSettings localSettings, IClock clock, CancellationToken cancellation)
     {
         if (LocalClusterName.Adopt(localSettings).ClusterName == localSettings.ClusterName) return;
 
         // Accept the requested name if SSM shows that a cluster has already formed under it. Earlier Quorum releases let a second
         // cluster overwrite the saved name, although the volumes still hold the first cluster's data.
-        using var aws = new AwsClients(localSettings);
+        using var aws = new AwsClients(localSettings, clock);
         var clusterUuid = await new SsmRollStore(aws.Ssm, localSettings.ParameterPath).ReadBootstrappedAsync(cancellation);
         if (clusterUuid is null) LocalClusterName.Require(localSettings);
     }

@@ -108,7 +108,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     public Task<IReadOnlyList<FiringAlarm>> AlarmsAsync(CancellationToken cancellation) =>
         AwsFailures.OrElse<IReadOnlyList<FiringAlarm>>(
             failure => [new($"not known: {failure.Message}")],
-            () => FiringAlarms.ReadAsync(context.Settings, cancellation));
+            () => FiringAlarms.ReadAsync(context.Settings, context.Clock, cancellation));
 
     /// <summary>
     /// Forecasts when the disks of each tier will be full. The list is empty if the nodes do not respond.

@@ -80,7 +80,8 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             var withoutTask = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
             return withoutTask is [] ? "running in every slot" : $"not running in {Words.List(withoutTask)}";
         });
-        var alarms = await AwsFailures.OrElse(_ => [new("not known")], () => FiringAlarms.ReadAsync(run.Settings, run.Cancellation));
+        var alarms = await AwsFailures.OrElse(
+            _ => [new("not known")], () => FiringAlarms.ReadAsync(run.Settings, run.Context.Clock, run.Cancellation));
 
         string[] lines =
         [

@@ -37,7 +37,6 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
     public void Install()
     {
         HttpTransport.TestOverride = caPem => CreateHandler(caPem, resolve: null);
-        HttpTransport.Clock = clock;
         Conditions = new(clock);
         AWSConfigs.HttpClientFactory = new SdkClients(new(CreateHandler(caPem: null, resolve: null)));
 
@@ -48,7 +47,6 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
     public void Uninstall()
     {
         HttpTransport.TestOverride = null;
-        HttpTransport.Clock = SystemClock.Instance;
         AWSConfigs.HttpClientFactory = null;
         AWSConfigs.CorrectForClockSkew = true;
     }

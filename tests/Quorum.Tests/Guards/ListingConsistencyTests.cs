@@ -9,7 +9,7 @@ public sealed class ListingConsistencyTests
 {
     private const string Value = "new";
 
-    private readonly KnownParameters _known = new();
+    private readonly KnownParameters _known = new(new ManualClock());
 
     [Theory]
     [InlineData("/q/logins/shop", false, true)]

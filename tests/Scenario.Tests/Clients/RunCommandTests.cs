@@ -22,7 +22,7 @@ public sealed partial class RunCommandTests : LabScenario
     {
         await Lab.DeployAsync();
         var ssmSettings = Lab.Settings with { Access = "ssm" };
-        using var aws = new AwsClients(ssmSettings);
+        using var aws = new AwsClients(ssmSettings, Lab.Clock);
         var seenCommandIds = new HashSet<string>();
 
         await CommandCalls.DeployAsync(ssmSettings, new SlowBatchingClock(), _ => { }, Lab.SilentProgress);

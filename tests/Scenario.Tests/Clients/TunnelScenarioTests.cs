@@ -56,7 +56,7 @@ public sealed class TunnelScenarioTests : LabScenario
         Assert.EndsWith("1 index with the original's checksum", restored.Summary);
 
         Assert.Equal(booksDigest, await Lab.DigestAsync("books"));
-        using var aws = new AwsClients(settings);
+        using var aws = new AwsClients(settings, Lab.Clock);
         Assert.Empty((await aws.Ssm.ListCommandInvocationsAsync(new())).CommandInvocations ?? []);
         Assert.All(_pluginProcessIds, id => Assert.Null(RealPlugin.Find(id)));
     }

@@ -10,9 +10,9 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
 {
     private const string Path = "/test", Name = $"{Path}/value";
 
-    private AwsClients OwnClients => field ??= new(Lab.Settings);
+    private AwsClients OwnClients => field ??= new(Lab.Settings, Lab.Clock);
 
-    private AwsClients OtherClients => field ??= new(Lab.Settings);
+    private AwsClients OtherClients => field ??= new(Lab.Settings, Lab.Clock);
 
     public void Dispose()
     {

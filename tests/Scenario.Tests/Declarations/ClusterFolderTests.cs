@@ -184,7 +184,7 @@ public sealed class ClusterFolderTests : LabScenario
         Assert.Equal(("create role intern\ncreate user bob\n", true), (offlinePlan.Declared, offlinePlan.Changes));
         Assert.Contains("secrets/bob. That parameter is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
 
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var store = new SecretStore(aws.Ssm, new Redaction());
         await store.WriteSecretAsync("/quorum/quorum-test/secrets/bob", Password, overwrite: false, default);
         await DeployAsync();

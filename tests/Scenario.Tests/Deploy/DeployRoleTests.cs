@@ -232,7 +232,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             await RefreshAsync(lab);
             await lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
             Calls = await RecordedAsync(lab);
-            using (var aws = new AwsClients(lab.Settings))
+            using (var aws = new AwsClients(lab.Settings, lab.Clock))
             {
                 var sent = await aws.Ssm.ListCommandInvocationsAsync(new ListCommandInvocationsRequest());
                 string[] comments = [.. sent.CommandInvocations.Select(command => command.Comment)];

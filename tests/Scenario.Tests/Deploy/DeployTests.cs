@@ -169,7 +169,7 @@ public sealed class DeployTests : LabScenario
         {
             var roll = await ReadyToRollAsync(context);
             const string key = "/quorum/quorum-test/tls/1/es-a1/key";
-            using var aws = new AwsClients(Lab.Settings);
+            using var aws = new AwsClients(Lab.Settings, Lab.Clock);
             await aws.Ssm.DeleteParameterAsync(new DeleteParameterRequest { Name = key });
             var secret = await Assert.ThrowsAsync<StageException>(() => roll());
             Assert.Contains($"secrets: {key} (QUORUM_TLS_KEY of es-a1) does not exist", secret.Message, StringComparison.Ordinal);

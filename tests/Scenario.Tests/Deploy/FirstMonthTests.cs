@@ -183,7 +183,7 @@ public sealed class FirstMonthTests : LabScenario
         Assert.Contains("start a task with 12 GiB of memory, then stop the old task with 2 GiB", plan);
         Assert.Contains("kibana-balancer: idleTimeout", plan);
         Assert.DoesNotContain("closes a request", plan);
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var task = await aws.Ecs.DescribeTaskDefinitionAsync(new() { TaskDefinition = $"{Lab.ClusterName}-kibana" });
         Assert.Equal(("2048", "12288"), (task.TaskDefinition.Cpu, task.TaskDefinition.Memory));
     }

@@ -166,7 +166,7 @@ public sealed class RunbookTests : LabScenario
         await client.CreateDocumentAsync(index, "1", """{ "title": "still here" }""", default);
         var slot = Assert.Single(await client.ShardsAsync(default), copy => copy.Index == index).NodeName!;
 
-        using (var aws = new AwsClients(Lab.Settings))
+        using (var aws = new AwsClients(Lab.Settings, Lab.Clock))
             await aws.Ecs.UpdateServiceAsync(new UpdateServiceRequest { Cluster = "quorum-test", Service = slot, DesiredCount = 0 });
         page.Take("./build.sh Status --profile prod");
         var status = await Lab.UntilAsync(seen => seen.Health == HealthStatus.Red);

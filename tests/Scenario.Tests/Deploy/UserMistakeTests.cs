@@ -57,7 +57,7 @@ public sealed class UserMistakeTests : LabScenario
 
         Assert.Equal(3, Directory.GetDirectories(Path.Combine(Lab.Settings.LocalFolder, "volumes")).Length);
         Assert.Equal(3, (await Lab.InstancesAsync("running")).Count);
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var services = await new EcsClusterReader(aws.Ecs, Lab.Settings.EcsClusterName).ServicesAsync(default);
         Assert.Equal(["es-a1", "es-b1", "es-c1"], services.Where(each => each.Status == "ACTIVE").Select(each => each.ServiceName).Order());
         Assert.Equal(Rollout.HealthStatus.Green, (await client.HealthAsync(default)).Status);

@@ -27,7 +27,7 @@ public sealed class SharedTearDownTests : LabScenario
     public async Task PrintedCommands_OfATearDown_LeaveNothingAndSpareTheOtherCluster()
     {
         await Lab.MustAsync("LocalUp");
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         using var account = new FakeAwsAccount(Lab);
         account.UsePulumiDouble();
         Lab.Set("InfraOptions", Options);

@@ -97,7 +97,7 @@ internal sealed class BaselineState(Lab lab)
 
     private async Task<Dictionary<string, Parameter>> ParametersAsync()
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var request = new GetParametersByPathRequest { Path = "/", Recursive = true, WithDecryption = true };
         var parameters = new List<Parameter>();
         do
@@ -113,7 +113,7 @@ internal sealed class BaselineState(Lab lab)
 
     private async Task ResetParametersAsync(bool previousTestFailed)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         await new SsmLock(new(aws.Ssm, lab.Settings.ParameterPath)).ForceReleaseAsync(lab.Cancellation);
 
         var current = await ParametersAsync();

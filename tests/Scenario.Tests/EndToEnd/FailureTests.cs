@@ -165,7 +165,7 @@ internal static class FailureTests
     /// <summary>ECS forgets a slot's failed tasks when one is healthy. A roll takes two of them for a revision that cannot start.</summary>
     private static async Task<bool> HasAHealthyTaskAsync(Lab lab, string slot)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var reader = new EcsClusterReader(aws.Ecs, lab.Settings.EcsClusterName);
         var tasks = await reader.TasksAsync([Amazon.ECS.DesiredStatus.RUNNING], lab.Cancellation);
         return tasks.Any(task => task.Group == $"service:{slot}" && task.HealthStatus?.Value == "HEALTHY");

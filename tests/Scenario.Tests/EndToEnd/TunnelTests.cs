@@ -28,7 +28,7 @@ internal static class TunnelTests
 
     private static async Task<int> CountCommandsAsync(Lab lab)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var listed = await aws.Ssm.ListCommandInvocationsAsync(new ListCommandInvocationsRequest(), lab.Cancellation);
         return listed.CommandInvocations?.Count ?? 0;
     }

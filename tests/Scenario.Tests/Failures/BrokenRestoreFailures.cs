@@ -147,13 +147,13 @@ internal static class BrokenRestoreFailures
             Refilling = shardsToRefill,
         });
 
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         await aws.Ssm.WriteAsync(RecordName(lab), record, overwrite: true, lab.Cancellation);
     }
 
     private static async Task<string?> ReadRecordAsync(Lab lab)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         return (await aws.Ssm.FindAsync(RecordName(lab), lab.Cancellation))?.Value;
     }
 

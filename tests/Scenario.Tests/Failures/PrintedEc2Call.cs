@@ -17,7 +17,7 @@ internal static partial class PrintedEc2Call
 
         var command = Command.Match(line).Groups;
         Assert.Equal(lab.Settings.Region, command["region"].Value);
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         Task call = (command["call"].Value, command["options"].Value.Split(' ')) switch
         {
             ("detach-volume", ["--volume-id", var volume, .. var force]) =>

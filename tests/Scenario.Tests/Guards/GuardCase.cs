@@ -105,7 +105,7 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
 
     private static async Task ReferToAForeignSecretAsync(Lab lab)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var cluster = lab.Settings.EcsClusterName;
         var service = (await aws.Ecs.DescribeServicesAsync(new() { Cluster = cluster, Services = ["es-a1"] })).Services[0];
         var running = (await aws.Ecs.DescribeTaskDefinitionAsync(new() { TaskDefinition = service.TaskDefinition })).TaskDefinition;
@@ -139,13 +139,13 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
 
     private static async Task DeleteAsync(Lab lab, string parameter)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         await aws.Ssm.DeleteParameterAsync(new() { Name = parameter });
     }
 
     private static async Task PutAsync(Lab lab, string parameter)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         await aws.Ssm.PutParameterAsync(new() { Name = parameter, Value = "any", Type = "SecureString" });
     }
 }

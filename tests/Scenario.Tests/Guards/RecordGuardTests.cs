@@ -17,7 +17,7 @@ public sealed class RecordGuardTests : GuardScenario
     [FromNothing]
     public async Task Read_OfSeveralChangedParameters_IsRepeatedUntilAllAreCurrent()
     {
-        var known = new KnownParameters();
+        var known = new KnownParameters(Lab.Clock);
         var recorder = known.NewRecorder();
         recorder.InnerHandler = new AcceptingHandler();
         List<string> names = ["/a", "/b"];

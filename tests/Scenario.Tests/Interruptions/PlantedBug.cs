@@ -21,7 +21,7 @@ internal sealed record PlantedBug(string Situation, string ExpectedDifference, F
 
     private static Func<Lab, Func<Task>, Task> CorruptRecord(Func<WorkRecord, WorkRecord[]> corrupt) => async (lab, recover) =>
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var store = new WorkStore(aws.Ssm, lab.Settings.ParameterPath);
         var records = await store.ReadAsync(lab.Cancellation);
         await store.WriteAsync([.. records!.SelectMany(corrupt)]);

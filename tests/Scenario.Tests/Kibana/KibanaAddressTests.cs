@@ -111,7 +111,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     {
         new ExternalBalancer(Lab).Create();
         await ChangeAddressAsync("none", "ours");
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await aws.Ecs.UpdateServiceAsync(new()
         {
             Cluster = Lab.ClusterName,
@@ -135,7 +135,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     {
         const string key = "/quorum/quorum-test/kibana/keystore/xpack.security.encryptionKey";
         await ChangeAddressAsync("none", "ours");
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var store = new SecretStore(aws.Ssm, new());
         await store.WriteSecretAsync(key, "too-short-a-key", overwrite: true, default);
         await FailsAsync("deploy", "Deploy");
@@ -196,14 +196,14 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
 
     private async Task<IEnumerable<string>> JoinedTargetGroupsAsync()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var state = await KibanaState.ReadAsync(new(aws.Ecs, Lab.ClusterName), default);
         return state.Balancers.Select(each => TargetGroupReader.NameOf(each.TargetGroupArn));
     }
 
     private async Task RequireOneVersionAtATimeAsync(int versions)
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var ecs = new EcsClusterReader(aws.Ecs, Lab.ClusterName);
         var tasks = await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], default);
         var lifetimes = new List<(string Version, DateTime? From, DateTime Until)>();

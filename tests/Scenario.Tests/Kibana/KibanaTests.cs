@@ -165,7 +165,7 @@ public sealed class KibanaTests : LabScenario
     private async Task ChangeSecretsAsync()
     {
         const string teamKey = "keystore/xpack.encryptedSavedObjects.encryptionKey";
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var store = new SecretStore(aws.Ssm, new());
         foreach (var name in (string[])[teamKey, teamKey, "reporting-key"])
         {
@@ -239,7 +239,7 @@ public sealed class KibanaTests : LabScenario
 
     private async Task CheckFailedDeploymentAsync()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await new SecretStore(aws.Ssm, new()).WriteSecretAsync($"{SsmPath}/session-key", "too-short-a-key", overwrite: true, default);
         Lab.Copy.Write("images/kibana/kibana.yml", "telemetry.optIn: false\n");
         Lab.ConfigureRecovery("60mb");
@@ -307,14 +307,14 @@ public sealed class KibanaTests : LabScenario
 
     private async Task<List<EcsTask>> TasksAsync()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var tasks = await new EcsClusterReader(aws.Ecs, "quorum-test").TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], default);
         return [.. tasks.OrderBy(task => task.CreatedAt)];
     }
 
     private async Task<SortedDictionary<string, string>> SecretsAsync()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var (store, found) = (new SecretStore(aws.Ssm, new()), new SortedDictionary<string, string>(StringComparer.Ordinal));
         foreach (var name in await store.NamesAsync(SsmPath, default)) found[name] = (await store.ReadAsync(name, default))!;
         return found;

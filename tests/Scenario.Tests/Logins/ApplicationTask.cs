@@ -23,7 +23,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
     /// <param name="policyOwner">The application whose policy the execution role has.</param>
     public async Task<InstanceTask> StartAsync(string? policyOwner = null)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var secrets = ReadContainerEntries("secrets", "valueFrom");
         var registered = await aws.Ecs.RegisterTaskDefinitionAsync(new()
         {
@@ -51,7 +51,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
     /// <summary>Reads the environment variables that ECS would now pass to a task of the application.</summary>
     public async Task<IReadOnlyDictionary<string, string?>> ReadVariablesAsync()
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         foreach (var (variable, value) in ReadContainerEntries("environment", "value")) _variables[variable] = value;
         foreach (var (variable, arn) in ReadContainerEntries("secrets", "valueFrom"))
             _variables[variable] = (await aws.Ssm.GetParameterAsync(new() { Name = arn, WithDecryption = true })).Parameter.Value;

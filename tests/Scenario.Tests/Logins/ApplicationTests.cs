@@ -121,7 +121,7 @@ public sealed class ApplicationTests : LabScenario
         var (ca, task) = (new TeamCa(), await StartAsync("shop"));
         var infra = await Lab.OnClusterAsync((_, provisioned) => Task.FromResult(provisioned.Infra));
         var pem = ca.Issue([$"*.{infra.DiscoveryZone}", .. infra.Slots.Select(slot => slot.Address!)]);
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await new SecretStore(aws.Ssm, new()).WriteSecretAsync("/team/https", string.Join('\n', pem), overwrite: false, default);
         Lab.Copy.Configure(("InfraOptions", "httpsCertificate=/team/https"));
 

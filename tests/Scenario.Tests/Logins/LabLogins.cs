@@ -16,7 +16,7 @@ namespace Quorum.Scenarios.Logins;
 /// <summary>Helpers that change and use a cluster's logins. A credential is represented by its Authorization header.</summary>
 internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
 {
-    private readonly AwsClients _aws = new(lab.Settings);
+    private readonly AwsClients _aws = new(lab.Settings, lab.Clock);
 
     public SecretStore Store => new(_aws.Ssm, new Redaction());
 

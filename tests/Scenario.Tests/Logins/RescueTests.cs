@@ -79,7 +79,7 @@ public sealed class RescueTests : LabScenario
         await RunAsync(confirmed);
 
         Assert.Equal(1, await client.CountAsync("typed", default));
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var recorded = await aws.Ssm.FindAsync($"{Lab.Settings.ParameterPath}/roll/curl", default);
         Assert.Equal("PUT /typed/_doc/1 with 15 bytes as elastic", recorded?.Value);
         Assert.DoesNotContain("private", File.ReadAllText(Path.Combine(Lab.Settings.ArtifactsFolder, "Curl.json")));
@@ -117,7 +117,7 @@ public sealed class RescueTests : LabScenario
 
     private async Task RunAsync(string slot, int tasks)
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
         await Lab.UntilAsync(status => status.Health == HealthStatus.Red && Lab.Slot(status, slot).InCluster == tasks > 0);
         while (tasks == 0 && !(await Lab.StoppedTasksAsync()).Any(task => task.Group.EndsWith(slot) && task.LastStatus == "STOPPED"))

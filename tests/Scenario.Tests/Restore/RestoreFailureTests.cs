@@ -59,7 +59,7 @@ public sealed class RestoreFailureTests : LabScenario
         const string onlyCopy = "quorum-refill-films";
         await Lab.CreateIndexAsync("films");
         await Lab.CreateIndexAsync(onlyCopy);
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var store = new RepairStore(aws.Ssm, Lab.Settings.ParameterPath, $"{(await Lab.GetAsync("/"))["cluster_uuid"]}");
         var books = await (await Lab.ClientAsync()).DefinitionOfAsync(Lab.Books, default);
         var obsoleteRepair = new UnfinishedRepair(Lab.Books, "deleted", [0]) { Before = new(books.Uuid, null, false, false) };

@@ -143,7 +143,7 @@ public sealed class RestoreTests : LabScenario
     [Fact]
     public async Task Security_OlderThanThePasswords_LeavesTodaysLoginsWorkingAndNoRetiredOne()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var store = new SecretStore(aws.Ssm, new Redaction());
         var names = new SecretNames(Lab.Settings.ParameterPath, Lab.Settings.ClusterName);
         var command = _page.Take("./build.sh RestoreData --profile prod --restore-features security");
@@ -210,7 +210,7 @@ public sealed class RestoreTests : LabScenario
 
         async Task ScaleSlotAsync(int tasks, HealthStatus expectedHealth)
         {
-            using var aws = new AwsClients(Lab.Settings);
+            using var aws = new AwsClients(Lab.Settings, Lab.Clock);
             await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
             await Lab.UntilAsync(status => status.Health == expectedHealth);
         }

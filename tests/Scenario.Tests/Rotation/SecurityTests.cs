@@ -73,7 +73,7 @@ public sealed class SecurityTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SecureSetting_PutIntoSsm_ReachesEveryNodeByARollAndNoFile()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var names = new SecretNames(Lab.Settings.ParameterPath, Lab.Settings.ClusterName);
         var secret = Passwords.Make();
         var store = new SecretStore(aws.Ssm, new Redaction());

@@ -55,7 +55,7 @@ public sealed class AdviceTests : LabScenario
     [InlineData("ca-certificate")]
     public async Task Parameter_Deleted_IsRecreatedByThePrintedCommand(string name)
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(Lab.Settings.ParameterPath, default);
         await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
 
@@ -76,7 +76,7 @@ public sealed class AdviceTests : LabScenario
     [Fact]
     public async Task CaCertificate_Overwritten_IsWrittenAgainByThePrintedCommand()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var name = (await Lab.LoginAsync(ClusterUse.Smoke))!.CaParameter;
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "a slip", Type = "String", Overwrite = true });
         var refused = await ExpectRefusalAsync("not a PEM", Lab.StatusAsync);
@@ -153,7 +153,7 @@ public sealed class AdviceTests : LabScenario
     [Fact]
     public async Task Password_ThatTheClusterRefuses_IsReplacedByThePrintedCommand()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var name = (await Lab.LoginAsync(ClusterUse.Smoke))!.PasswordParameter;
         await aws.Ssm.DeleteParameterAsync(new() { Name = name });
         Assert.Equal([["RotateSecrets"]], (await ExpectRefusalAsync("is missing", Lab.StatusAsync)).Commands());
@@ -174,7 +174,7 @@ public sealed class AdviceTests : LabScenario
     public async Task TlsState_ThatIsDamaged_IsReportedByItsFullName()
     {
         var name = $"{Lab.Settings.ParameterPath}/tls/state";
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "{}", Overwrite = true }, Lab.Cancellation);
 
         Assert.Contains($"{name} has a damaged value", (await Lab.RunAsync("RenewCertificates")).Output);
@@ -183,7 +183,7 @@ public sealed class AdviceTests : LabScenario
     [Fact]
     public async Task Smoke_SlotThatWasStopped_PassesAfterThePrintedCommands()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await aws.Ecs.UpdateServiceAsync(new() { Cluster = "quorum-test", Service = "es-c1", DesiredCount = 0 });
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
 

@@ -27,7 +27,7 @@ public sealed class LostLockTests : LabScenario
     [Fact]
     public async Task Call_WhoseLockExpiresJustBeforeSending_IsNotSent()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         aws.GetLockCheck = () => Task.FromResult<Action?>(() => throw new TransientPortException("too late"));
 
         await AssertStopIsNotSentAsync(aws, "too late");

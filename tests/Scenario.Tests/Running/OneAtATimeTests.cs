@@ -63,7 +63,7 @@ public sealed class OneAtATimeTests : LabScenario
     [Fact]
     public async Task WipeSlot_FromTheWipeToTheJoin_HoldsTheLockOnce()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await aws.Ecs.UpdateServiceAsync(new() { Cluster = "quorum-test", Service = "es-c1", DesiredCount = 0 });
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
 
@@ -84,7 +84,7 @@ public sealed class OneAtATimeTests : LabScenario
     /// <summary>Counts how often the lock was released during the work, using the version history of its SSM parameter.</summary>
     private async Task<int> CountLockReleasesAsync(Func<Task> work)
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var first = (await ReadAsync(LockName)).Version + 1;
         await work();
         var (releases, last) = (0, (await ReadAsync(LockName)).Version);
@@ -124,7 +124,7 @@ public sealed class OneAtATimeTests : LabScenario
 
     private async Task<string> StateAsync()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var secrets = await aws.Ssm.Paginators.GetParametersByPath(new() { Path = "/", Recursive = true }).Responses
             .SelectMany(page => page.Parameters ?? [])
             .Where(parameter => !parameter.Name.Contains("/roll/", StringComparison.Ordinal))

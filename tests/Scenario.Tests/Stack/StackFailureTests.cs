@@ -369,7 +369,7 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
         await FailsAsync(provisionWithNewBackend, "has its state in the stack local in s3://state,");
 
         Lab.CopyFolder(Path.Combine(aws.Pulumi.Root, "state/.pulumi"), Path.Combine(aws.Pulumi.Root, "state/search/.pulumi"));
-        using var clients = new AwsClients(Lab.Settings);
+        using var clients = new AwsClients(Lab.Settings, Lab.Clock);
         await clients.Ssm.PutParameterAsync(new() { Name = "/quorum/quorum-test/roll/stack", Value = "moved", Overwrite = true });
 
         Assert.DoesNotMatch(@"\d to (create|update|delete)", (await Lab.MustAsync(provisionWithNewBackend)).Output);

@@ -36,7 +36,7 @@ public sealed class WrongStackTests : LabScenario
     public async Task Target_OnTheWrongStack_IsRefusedWithBothNames(string stack, string expectedText)
     {
         await Lab.MustAsync("LocalUp");
-        using var clients = new AwsClients(Lab.Settings);
+        using var clients = new AwsClients(Lab.Settings, Lab.Clock);
         using var aws = new FakeAwsAccount(Lab);
         Lab.Set("InfraOptions", $"{FakeAwsAccount.BackendOptions};alarmEmails=ops@example.org;allow=ecs-cluster+vpc");
         if (stack == "new") await new StackRecord(new("local", "s3://former"), []).WriteAsync(clients.Ssm, Lab.Settings);

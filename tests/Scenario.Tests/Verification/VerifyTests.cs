@@ -21,7 +21,7 @@ public sealed class VerifyTests : LabScenario
     {
         // Another test may have taken the bastion with the whole cluster.
         await Lab.DeployAsync();
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var whole = await VerifyAsync();
         Assert.Empty(Failed(whole));
         var skipped = whole.Checks.Where(check => check.Verdict == Verdict.Skip).Select(check => $"{check.Name}: {check.Evidence}");

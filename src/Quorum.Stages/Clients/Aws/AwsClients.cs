@@ -31,8 +31,8 @@ public sealed partial class AwsClients : IDisposable
     private readonly List<IDisposable> _created = [];
     private readonly Lock _lock = new();
     private readonly UserCredentials _userCredentials = new();
-    private readonly AwsRateLimiter _rateLimiter = new();
-    private readonly KnownParameters _parameters = new();
+    private readonly AwsRateLimiter _rateLimiter;
+    private readonly KnownParameters _parameters;
     private readonly QuorumSettings _settings;
     private IAmazonECS? _ecs;
     private IAmazonECR? _ecr;
@@ -43,14 +43,17 @@ public sealed partial class AwsClients : IDisposable
     private IAmazonS3? _s3;
     private IAmazonKeyManagementService? _kms;
 
-    public AwsClients(QuorumSettings settings) : this(settings, HttpTransport.Clock)
+    public AwsClients(QuorumSettings settings) : this(settings, SystemClock.Instance)
     {
     }
 
     internal AwsClients(QuorumSettings settings, IClock clock)
     {
         _settings = settings;
+        _rateLimiter = new(clock);
+        _parameters = new(clock);
         Time = new(clock);
+        Facts = new(() => clock.Now, MayBeTransient);
     }
 
     internal AwsTime Time { get; }
@@ -64,7 +67,7 @@ public sealed partial class AwsClients : IDisposable
     internal StoppedSlots StoppedSlots { get; } = new();
 
     /// <summary>The cache of what this run has read through these clients.</summary>
-    internal Facts Facts { get; } = new(() => HttpTransport.Clock.Now, MayBeTransient);
+    internal Facts Facts { get; }
 
     /// <summary>Checks the cluster's lock before each change. It is set only while a run holds the lock.</summary>
     internal CallPermit? GetLockCheck { get; set; }

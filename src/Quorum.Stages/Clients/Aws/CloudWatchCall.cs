@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Aws;
+using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Clients.Aws;
@@ -12,9 +13,9 @@ internal static class CloudWatchCall
 
     /// <summary>Sends one request. It throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
     public static async Task<JsonNode> SendAsync(
-        QuorumSettings settings, string operation, JsonObject request, CancellationToken cancellation)
+        QuorumSettings settings, IClock clock, string operation, JsonObject request, CancellationToken cancellation)
     {
-        using var aws = new AwsClients(settings);
+        using var aws = new AwsClients(settings, clock);
         return await SendAsync(aws, operation, request, cancellation);
     }
 

@@ -12,7 +12,7 @@ internal static class FiringAlarms
     private const int MaxRecords = 100;
 
     /// <returns>The first line of each firing alarm's description, which refers to the relevant page of the manual.</returns>
-    public static async Task<IReadOnlyList<FiringAlarm>> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<FiringAlarm>> ReadAsync(QuorumSettings settings, IClock clock, CancellationToken cancellation)
     {
         var request = new JsonObject
         {
@@ -20,7 +20,7 @@ internal static class FiringAlarms
             ["StateValue"] = "ALARM",
             ["MaxRecords"] = MaxRecords
         };
-        var response = await CloudWatchCall.SendAsync(settings, "DescribeAlarms", request, cancellation);
+        var response = await CloudWatchCall.SendAsync(settings, clock, "DescribeAlarms", request, cancellation);
         var alarms = response["MetricAlarms"]!.AsArray().Select(alarm => Describe(alarm!));
         return [.. alarms.Distinct().OrderBy(alarm => alarm.Text, StringComparer.Ordinal)];
     }

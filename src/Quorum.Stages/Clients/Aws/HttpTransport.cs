@@ -1,5 +1,3 @@
-using Quorum.Foundation;
-
 namespace Quorum.Clients.Aws;
 
 /// <summary>
@@ -12,9 +10,6 @@ internal static class HttpTransport
     /// tests, the hook is null.
     /// </summary>
     public static Func<string?, HttpMessageHandler>? TestOverride { get; set; }
-
-    /// <summary>The clock for the delays between AWS calls. An in-memory simulated run replaces it with a virtual clock.</summary>
-    public static IClock Clock { get; set; } = SystemClock.Instance;
 
     /// <summary>
     /// Returns the timeout for an <c>HttpClient</c>. In an in-memory simulated run it is infinite, because the client would measure real

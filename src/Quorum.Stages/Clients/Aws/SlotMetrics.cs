@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Foundation;
 using Quorum.Infra.Components;
 using Quorum.Rollout;
 using Quorum.Settings;
@@ -16,6 +17,7 @@ internal static class SlotMetrics
     /// <returns>For each slot, the maximum of each hour, or NaN for an hour without data.</returns>
     public static async Task<Dictionary<string, double[]>> ReadHourlyMaximaAsync(
         QuorumSettings settings,
+        IClock clock,
         string metric,
         string[] slots,
         DateTimeOffset start,
@@ -29,7 +31,7 @@ internal static class SlotMetrics
         var hasMore = slots.Length > 0;
         while (hasMore)
         {
-            var page = await CloudWatchCall.SendAsync(settings, "GetMetricData", request, cancellation);
+            var page = await CloudWatchCall.SendAsync(settings, clock, "GetMetricData", request, cancellation);
             foreach (var result in Items(page["MetricDataResults"])) CopyValues(result, start, valuesByQueryId);
 
             var nextToken = (string?)page["NextToken"];

@@ -8,6 +8,7 @@ using Amazon.Runtime;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Internet;
+using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Clients.Pricing;
@@ -30,14 +31,14 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     /// Creates the client. Returns null on the embedded AWS and outside the standard partition, where the Price List is unavailable.
     /// </summary>
     /// <param name="handlerOverride">A handler that replaces request signing and the network.</param>
-    public static PriceList? Open(QuorumSettings settings, HttpMessageHandler? handlerOverride = null)
+    public static PriceList? Open(QuorumSettings settings, IClock clock, HttpMessageHandler? handlerOverride = null)
     {
         if (settings.Cloud == CloudKind.Local) return null;
 
         var endpointRegion = EndpointRegion(settings.Region);
         if (endpointRegion is null) return null;
 
-        handlerOverride ??= new RateLimitingHandler(new(), Service)
+        handlerOverride ??= new RateLimitingHandler(new(clock), Service)
         {
             InnerHandler = new SigningHandler(new UserCredentials(), endpointRegion, Service)
             {

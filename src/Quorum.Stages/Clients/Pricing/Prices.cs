@@ -32,7 +32,7 @@ internal sealed record Prices(Func<Product, decimal?> PriceOf, string Region, st
         string? whyNoLivePrices = null,
         HttpMessageHandler? handlerOverride = null)
     {
-        using var priceList = PriceList.Open(settings, handlerOverride);
+        using var priceList = PriceList.Open(settings, clock, handlerOverride);
         if (priceList is null)
         {
             var isLocal = settings.Cloud == CloudKind.Local;

@@ -12,12 +12,11 @@ public sealed class RateLimitingHandlerTests
     [InlineData(200, 3, Lost, "503", "200")]
     [InlineData(503, 4, "503", "503", "503", "503", "200")]
     [InlineData(403, 1, "403 <Code>AccessDenied</Code>", "200")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Call_ThatFails_IsRepeatedOnlyWhereThatMayHelp(int status, int attempts, params string[] answers)
     {
         var remaining = new Queue<string>(answers);
         var aws = new StubHandler(_ => Respond(remaining.Dequeue()));
-        using var client = new HttpClient(new RateLimitingHandler(new(), "sts") { InnerHandler = aws });
+        using var client = new HttpClient(new RateLimitingHandler(new(new ManualClock()), "sts") { InnerHandler = aws });
 
         using var response = await client.GetAsync(new Uri("http://127.0.0.1:1/"), TestContext.Current.CancellationToken);
 

@@ -66,7 +66,7 @@ internal static partial class ParameterLosses
 
     public static async Task DeleteAsync(Lab lab, string name)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
     }
 
@@ -163,7 +163,7 @@ internal static partial class ParameterLosses
 
     private static async Task RestoreParameterAsync(Lab lab, string name, string value)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var store = new SecretStore(aws.Ssm, new());
         var isUnencrypted = UnencryptedPattern.IsMatch(name);
         if (isUnencrypted) await store.WriteAsync(name, value, overwrite: true, lab.Cancellation);
@@ -172,7 +172,7 @@ internal static partial class ParameterLosses
 
     private static async Task<SortedDictionary<string, string>> ValuesAsync(Lab lab)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
         string? nextToken = null;
         do

@@ -29,7 +29,7 @@ internal static class ActualCluster
     /// <returns>The value of each aspect. If the slots differ, their values are joined with "+".</returns>
     public static async Task<Dictionary<Aspect, string>> ReadAsync(Lab lab)
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var services = await aws.Ecs.ListServicesAsync(new() { Cluster = lab.Settings.EcsClusterName }, lab.Cancellation);
         var instances = await lab.InstancesAsync("running");
 

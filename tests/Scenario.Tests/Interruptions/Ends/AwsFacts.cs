@@ -82,7 +82,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts
     private async Task AddServicesAsync()
     {
         var settings = lab.Settings;
-        using var aws = new AwsClients(settings);
+        using var aws = new AwsClients(settings, lab.Clock);
         var ecs = new EcsClusterReader(aws.Ecs, settings.EcsClusterName);
 
         foreach (var service in await ecs.ServicesAsync(CancellationToken.None))

@@ -149,7 +149,7 @@ public sealed class ForeignChangeTests : CompanyScenario
 
     private async Task AddForeignServiceAsync()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         await aws.Ecs.RegisterTaskDefinitionAsync(new()
         {
             Family = "agent",

@@ -10,7 +10,7 @@ public sealed class IncompatibleAccountTests : CompanyScenario
     public async Task Deploy_WithAKeyThatMayNotAllowAutoScaling_IsRefusedBeforeAnythingIsCreated()
     {
         await Lab.MustAsync("LocalUp");
-        using var clients = new AwsClients(Lab.Settings);
+        using var clients = new AwsClients(Lab.Settings, Lab.Clock);
         using var aws = new FakeAwsAccount(Lab);
         Set("kmsKey", Rules.Key!);
 

@@ -110,7 +110,7 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
 
         async Task RepeatAsync()
         {
-            var wait = new Wait("SSM to show this run's changes", TimeLimit, Backoff, HttpTransport.Clock);
+            var wait = new Wait("SSM to show this run's changes", TimeLimit, Backoff, known.Clock);
             await foreach (var _ in wait.PollsAsync(cancellation).Skip(1))
             {
                 response = await read();
@@ -129,7 +129,7 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
         {
             var found = parametersOf(response)?.Find(parameter => parameter.Name == name);
             KnownParameter[] states = [knownAtStart[name], known.Snapshot[name]];
-            return !states.Any(state => state.IsFresh(found, decrypts == true, HttpTransport.Clock.Now));
+            return !states.Any(state => state.IsFresh(found, decrypts == true, known.Clock.Now));
         }
     }
 }

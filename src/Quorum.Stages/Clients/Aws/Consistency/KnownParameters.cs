@@ -2,13 +2,16 @@ using System.Collections.Immutable;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws.Consistency;
 
 /// <summary>Remembers what one run has done with each SSM parameter.</summary>
-internal sealed class KnownParameters
+internal sealed class KnownParameters(IClock clock)
 {
     private ImmutableDictionary<string, KnownParameter> _all = ImmutableDictionary<string, KnownParameter>.Empty;
+
+    public IClock Clock => clock;
 
     public ImmutableDictionary<string, KnownParameter> Snapshot => Volatile.Read(ref _all);
 
@@ -17,7 +20,7 @@ internal sealed class KnownParameters
     /// </summary>
     public PipelineHandler NewRecorder() => new Recorder(this);
 
-    public void RecordRead(Parameter found) => Track(found.Name, known => known.AfterRead(found, HttpTransport.Clock.Now));
+    public void RecordRead(Parameter found) => Track(found.Name, known => known.AfterRead(found, clock.Now));
 
     private void Track(string name, Func<KnownParameter, KnownParameter> change) =>
         ImmutableInterlocked.AddOrUpdate(ref _all, name, _ => change(KnownParameter.Unknown), (_, known) => change(known));
@@ -45,13 +48,13 @@ internal sealed class KnownParameters
             switch (request, outcome)
             {
                 case (PutParameterRequest put, PutParameterResponse { Version: { } version }):
-                    parameters.Track(put.Name, known => known.AfterPut(version, put.Value, HttpTransport.Clock.Now));
+                    parameters.Track(put.Name, known => known.AfterPut(version, put.Value, parameters.Clock.Now));
                     break;
                 case (PutParameterRequest put, ParameterAlreadyExistsException):
-                    parameters.Track(put.Name, known => known.AfterRefusedCreate(HttpTransport.Clock.Now));
+                    parameters.Track(put.Name, known => known.AfterRefusedCreate(parameters.Clock.Now));
                     break;
                 case (DeleteParameterRequest delete, DeleteParameterResponse or ParameterNotFoundException):
-                    parameters.Track(delete.Name, known => known.AfterDelete(HttpTransport.Clock.Now));
+                    parameters.Track(delete.Name, known => known.AfterDelete(parameters.Clock.Now));
                     break;
             }
         }

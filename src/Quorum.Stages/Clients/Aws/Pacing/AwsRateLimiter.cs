@@ -8,7 +8,7 @@ namespace Quorum.Clients.Aws.Pacing;
 /// not delayed until AWS throttles an operation. The rate of that operation is then halved, and recovers with each response that is not
 /// throttled.
 /// </summary>
-internal sealed class AwsRateLimiter
+internal sealed class AwsRateLimiter(IClock clock)
 {
     private const int RetriesAfterThrottling = 15, RetriesAfterFailures = 3;
     private const double RecoveryFactor = 0.97;
@@ -18,7 +18,7 @@ internal sealed class AwsRateLimiter
 
     private readonly ConcurrentDictionary<string, OperationLimiter> _limiters = new();
 
-    private static IClock Clock => HttpTransport.Clock;
+    public IClock Clock => clock;
 
     /// <param name="retriesSoFar">How often the call has been repeated so far.</param>
     public static bool MayRetry(int retriesSoFar, bool wasThrottled) =>
@@ -26,7 +26,7 @@ internal sealed class AwsRateLimiter
 
     /// <summary>Waits before a call is repeated.</summary>
     /// <param name="retryNumber">The number of the retry, starting at 1.</param>
-    public static Task WaitBeforeRetryAsync(int retryNumber, CancellationToken cancellation) =>
+    public Task WaitBeforeRetryAsync(int retryNumber, CancellationToken cancellation) =>
         Clock.Delay(FirstPause * Math.Min(Math.Pow(2, retryNumber - 1), LongestPause / FirstPause), cancellation);
 
     /// <summary>Waits until the rate limit allows another attempt.</summary>
@@ -35,7 +35,7 @@ internal sealed class AwsRateLimiter
     public async ValueTask<Action<bool>> WaitForPermitAsync(string operationKey, CancellationToken cancellation)
     {
         var limiter = _limiters.GetOrAdd(operationKey, _ => new());
-        var (wait, slowdownsWhenScheduled) = limiter.Reserve();
+        var (wait, slowdownsWhenScheduled) = limiter.Reserve(Clock.Now);
         if (wait > TimeSpan.Zero) await Clock.Delay(wait, cancellation);
 
         return wasThrottled => limiter.RecordAttempt(wasThrottled, slowdownsWhenScheduled);
@@ -48,13 +48,12 @@ internal sealed class AwsRateLimiter
         private DateTimeOffset _nextSendAt;
         private int _slowdowns;
 
-        public (TimeSpan Wait, int Slowdowns) Reserve()
+        public (TimeSpan Wait, int Slowdowns) Reserve(DateTimeOffset now)
         {
             lock (_lock)
             {
                 if (_interval == TimeSpan.Zero) return (TimeSpan.Zero, _slowdowns);
 
-                var now = Clock.Now;
                 var sendAt = _nextSendAt > now ? _nextSendAt : now;
                 _nextSendAt = sendAt + _interval;
                 return (sendAt - now, _slowdowns);

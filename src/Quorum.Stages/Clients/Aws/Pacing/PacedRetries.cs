@@ -8,7 +8,7 @@ internal sealed class PacedRetries(AwsRateLimiter rateLimiter) : PipelineHandler
 {
     public static void AddTo(RuntimePipeline pipeline, IClientConfig config, AwsRateLimiter rateLimiter)
     {
-        pipeline.ReplaceHandler<RetryHandler>(new RetryHandler(new PacedRetryPolicy(config)));
+        pipeline.ReplaceHandler<RetryHandler>(new RetryHandler(new PacedRetryPolicy(config, rateLimiter)));
         pipeline.AddHandlerAfter<RetryHandler>(new PacedRetries(rateLimiter));
     }
 
@@ -33,7 +33,7 @@ internal sealed class PacedRetries(AwsRateLimiter rateLimiter) : PipelineHandler
         }
     }
 
-    private sealed class PacedRetryPolicy(IClientConfig config) : StandardRetryPolicy(config)
+    private sealed class PacedRetryPolicy(IClientConfig config, AwsRateLimiter rateLimiter) : StandardRetryPolicy(config)
     {
         public override bool IsThrottlingError(Exception exception) =>
             exception is AmazonServiceException failure && AwsFailures.IsThrottling(failure);
@@ -49,6 +49,6 @@ internal sealed class PacedRetries(AwsRateLimiter rateLimiter) : PipelineHandler
         public override bool OnRetry(IExecutionContext executionContext, bool bypassAcquireCapacity, bool isThrottlingError) => true;
 
         public override Task WaitBeforeRetryAsync(IExecutionContext executionContext) =>
-            AwsRateLimiter.WaitBeforeRetryAsync(executionContext.RequestContext.Retries, executionContext.RequestContext.CancellationToken);
+            rateLimiter.WaitBeforeRetryAsync(executionContext.RequestContext.Retries, executionContext.RequestContext.CancellationToken);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class RateLimitingHandler(AwsRateLimiter rateLimiter, string ser
     {
         for (var retries = 0; ; retries++)
         {
-            if (retries > 0) await AwsRateLimiter.WaitBeforeRetryAsync(retries, cancellationToken);
+            if (retries > 0) await rateLimiter.WaitBeforeRetryAsync(retries, cancellationToken);
 
             var recordAttempt = await rateLimiter.WaitForPermitAsync(service, cancellationToken);
             try
@@ -38,7 +38,7 @@ internal sealed class RateLimitingHandler(AwsRateLimiter rateLimiter, string ser
 
     private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(AttemptTimeout, HttpTransport.Clock.Timers());
+        using var timeout = new CancellationTokenSource(AttemptTimeout, rateLimiter.Clock.Timers());
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         var response = await base.SendAsync(request, limit.Token);
         await response.Content.LoadIntoBufferAsync(limit.Token);
