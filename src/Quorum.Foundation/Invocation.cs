@@ -33,8 +33,8 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> targets, 
     /// </summary>
     public DeployedCheckout? Deployed { get; set; }
 
-    /// <summary>Reads an environment variable of the run.</summary>
-    public Func<string, string?> GetVariable { get; set; } = Environment.GetEnvironmentVariable;
+    /// <summary>The source of <see cref="RunEnvironment"/>. Tests replace it, because their runs share one process.</summary>
+    public Func<string, string?> GetVariable { get; set; } = RunEnvironment.GetFromProcess;
 
     /// <summary>Whether the run is a step of a GitHub job, where nobody can log in or type.</summary>
     public bool IsGitHubJob => GetVariable("GITHUB_ACTIONS") == "true";

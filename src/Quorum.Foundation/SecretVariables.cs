@@ -10,7 +10,7 @@ namespace Quorum.Foundation;
 public static partial class SecretVariables
 {
     /// <summary>Registers the values of this process's secret variables, before anything is printed.</summary>
-    public static void Register(Redaction redaction) => Register(redaction, Environment.GetEnvironmentVariables());
+    public static void Register(Redaction redaction) => Register(redaction, RunEnvironment.OfProcess());
 
     public static void Register(Redaction redaction, IDictionary environment)
     {

@@ -123,7 +123,7 @@ internal sealed partial class Lab
 
         var input = Read(arguments, hooks?.Variables);
         Invocation.Current = Invocations.Of(input);
-        Invocation.Current.GetVariable = name => hooks?.Variables.GetValueOrDefault(name);
+        Invocation.Current.GetVariable = name => hooks?.Variables.GetValueOrDefault(name) ?? MachineVariable(name);
         Invocation.Current.Shell = ShellSyntax.FindByName(Invocation.Current.GetVariable(ShellSyntax.Variable) ?? "posix");
         using var screen = new OutputWriter(hooks?.OnOutput);
         var succeeded = await RunAsync(input, screen, hooks ?? new());
@@ -134,6 +134,13 @@ internal sealed partial class Lab
             return _lastRun = run;
         }
     }
+
+    /// <summary>A lab uses the machine's programs, but it is not the GitHub job in which the tests may run.</summary>
+    private static string? MachineVariable(string name) => name switch
+    {
+        ShellSyntax.Variable or RunDeadline.JobEndVariable or RunDeadline.CredentialExpiryVariable => null,
+        _ => name.StartsWith("GITHUB_", StringComparison.Ordinal) ? null : Environment.GetEnvironmentVariable(name),
+    };
 
     private static QuorumSettings SettingsOf(BuildInput input) =>
         input.Problems.Count > 0 ? throw new InputException(input.Problems) : LocalCloudProcess.Locate(GivenSettings.Read(input));

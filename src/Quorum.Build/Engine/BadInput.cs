@@ -44,7 +44,7 @@ internal static class BadInput
         var warnings = GivenSettings.Warnings(settings).Concat(GivenSettings.SlotProblems(settings, commands));
         foreach (var warning in warnings) DataOutput.Stderr.Say($"Warning: {warning}");
 
-        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Error, Redaction.Shared);
+        var github = new GitHubActions(RunEnvironment.Get, Console.Error, Redaction.Shared);
         foreach (var unused in GivenSettings.IneffectiveSettings(settings, input))
         {
             var file = unused.Place is { IsFile: true } ? unused.Place : null;
@@ -84,7 +84,7 @@ internal static class BadInput
     /// </summary>
     public static void ReportToGitHub(StageException error, string headline)
     {
-        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
+        var github = new GitHubActions(RunEnvironment.Get, Console.Out, Redaction.Shared);
         if (!github.IsActive) return;
 
         var lines = error is InputException input ? input.Problems.Select(FileAndText) : [(null, $"{error}")];

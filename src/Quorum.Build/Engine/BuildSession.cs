@@ -27,7 +27,7 @@ internal sealed class BuildSession
     private readonly PosixSignalRegistration[] _signals;
     private readonly List<string> _finalLines = [];
     private readonly IAnsiConsole _console =
-        Terminal.Create(Console.Out, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
+        Terminal.Create(Console.Out, Console.IsOutputRedirected, RunEnvironment.Get);
     private readonly ConsoleDisplay _display;
     private readonly CommandRunner _runner;
     private readonly IReadOnlyList<Command> _plan;
@@ -92,7 +92,7 @@ internal sealed class BuildSession
     {
         // Release the cluster's deployment lock. It may still be held if a custom target failed between two of Quorum's targets.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
+        var github = new GitHubActions(RunEnvironment.Get, Console.Out, Redaction.Shared);
         var ending = new RunEnding(_runner, _display, _console, github)
         {
             // A run without any of Quorum's commands is the team's own, and Nuke has reported it.

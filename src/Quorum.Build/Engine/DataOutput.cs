@@ -14,11 +14,11 @@ internal static class DataOutput
 
     /// <summary>The standard output as a console that can render tables and colours.</summary>
     public static IAnsiConsole Stdout =>
-        Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
+        Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, RunEnvironment.Get);
 
     /// <summary>The standard error as a console, for warnings and refusals.</summary>
     public static IAnsiConsole Stderr =>
-        Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, Environment.GetEnvironmentVariable);
+        Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, RunEnvironment.Get);
 
     /// <summary>Makes the writer the standard output, with secrets masked.</summary>
     public static void Install(TextWriter output)

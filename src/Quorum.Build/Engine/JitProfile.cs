@@ -1,4 +1,5 @@
 using System.Runtime;
+using Quorum.Foundation;
 
 namespace Quorum.Build.Engine;
 
@@ -15,7 +16,7 @@ internal static class JitProfile
     {
         var arguments = Environment.GetCommandLineArgs();
         var target = arguments.Length > 1 ? arguments[1] : nameof(QuorumBuild.Deploy);
-        var root = Environment.GetEnvironmentVariable("NUKE_ROOT");
+        var root = RunEnvironment.Get("NUKE_ROOT");
         if (string.IsNullOrEmpty(root) || !target.All(char.IsAsciiLetter)) return;
 
         var folder = Path.GetFullPath(Path.Combine(root, ".nuke", "temp"));

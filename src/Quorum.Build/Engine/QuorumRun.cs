@@ -48,7 +48,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         RedactedLog.Install(Redaction.Shared);
         // QUORUM_PROGRESS lets tests see every step without also getting Nuke's verbose output.
         var showsAllProgress = NukeBuild.Verbosity == Verbosity.Verbose
-            || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
+            || RunEnvironment.Get("QUORUM_PROGRESS") == "all";
         try
         {
             OwnTargets.RefuseShadowedTargets(build.GetType(), executionPlan);
@@ -99,7 +99,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         var shape = BuildMembers.ShapeOf(build);
         var input = EngineInput.Read(shape);
         Invocation.Current = Invocations.Of(input);
-        Invocation.Current.Shell = ShellSyntax.FindByName(Environment.GetEnvironmentVariable(ShellSyntax.Variable));
+        Invocation.Current.Shell = ShellSyntax.FindByName(RunEnvironment.Get(ShellSyntax.Variable));
 
         DataOutput.ReserveFor(input);
         PassInputOrExit(input);

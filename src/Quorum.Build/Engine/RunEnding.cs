@@ -83,7 +83,7 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
             // The outputs come first, because later jobs depend on them.
             new StepOutputs(github, runner.Results).Write(report);
             github.AppendSummary(StepSummary.Render(report));
-            var inputs = new WorkflowInputs(Environment.GetEnvironmentVariable, new Checkout(runner.Context.Settings.Root).Head);
+            var inputs = new WorkflowInputs(RunEnvironment.Get, new Checkout(runner.Context.Settings.Root).Head);
             github.AppendSummary(inputs.Render(report));
         }
         catch (IOException error)

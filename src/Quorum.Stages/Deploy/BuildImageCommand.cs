@@ -214,7 +214,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         };
         if (image.BaseDigest is not null) labels[$"{OciLabelPrefix}base.digest"] = image.BaseDigest;
 
-        var commit = Environment.GetEnvironmentVariable("GITHUB_SHA");
+        var commit = RunEnvironment.Get("GITHUB_SHA");
         if (!string.IsNullOrEmpty(commit)) labels[$"{OciLabelPrefix}revision"] = commit;
         return labels;
     }

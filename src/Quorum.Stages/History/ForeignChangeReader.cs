@@ -129,7 +129,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     private bool IsDeliberateRevert(Divergence divergence)
     {
-        if (!RunTrigger.IsManual(Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable)) return false;
+        if (!RunTrigger.IsManual(RunEnvironment.Get)) return false;
         if (divergence.MayBeOlder) return true;
 
         var checkout = new Checkout(context.Settings.Root);

@@ -206,11 +206,8 @@ internal sealed class CommandRunner : IAsyncDisposable
             DeadlineOf(settings)?.RequireCredentialsFor(Context.Clock.Now, RollPolicies.LongestRestart(settings), "the restart of a node");
     }
 
-    private RunDeadline? DeadlineOf(QuorumSettings settings)
-    {
-        var readVariable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
-        return _deadline ??= RunDeadline.Read(readVariable, usesAws: settings.Cloud == CloudKind.Aws);
-    }
+    private RunDeadline? DeadlineOf(QuorumSettings settings) =>
+        _deadline ??= RunDeadline.Read(RunEnvironment.Get, usesAws: settings.Cloud == CloudKind.Aws);
 
     private async Task<StageOutcome> RunWithDeadlineAsync(Command command, CommandRun run)
     {

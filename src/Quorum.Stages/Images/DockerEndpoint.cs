@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Docker.DotNet;
+using Quorum.Foundation;
 
 namespace Quorum.Images;
 
@@ -73,7 +74,7 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
         return new(address, context, usesTls ? new(tlsFolder, verifiesTls) : null);
     }
 
-    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;
+    private static string? Variable(string name) => RunEnvironment.Get(name) is [_, ..] value ? value : null;
 
     private static T? ReadJson<T>(string file)
     {

@@ -24,7 +24,7 @@ internal sealed class DockerLogins(Func<string, string?> readVariable)
     /// <summary>The timeout for a credential helper. It allows time for the user to unlock a keychain.</summary>
     private static readonly TimeSpan HelperTimeout = TimeSpan.FromMinutes(1);
 
-    public static DockerLogins OfThisProcess { get; } = new(Environment.GetEnvironmentVariable);
+    public static DockerLogins OfThisProcess { get; } = new(RunEnvironment.Get);
 
     public string ConfigurationFile => Path.Combine(DockerEndpoint.ConfigurationFolder(readVariable), "config.json");
 

@@ -27,7 +27,7 @@ public sealed class EngineFinder(string? host = null)
 
     private static readonly TimeSpan RegistryLimit = TimeSpan.FromSeconds(3);
 
-    private readonly string _host = host ?? Environment.GetEnvironmentVariable(HostVariable) ?? "";
+    private readonly string _host = host ?? RunEnvironment.Get(HostVariable) ?? "";
 
     /// <summary>For the embedded AWS: there an engine is optional, unless tasks must run as containers.</summary>
     /// <returns>No engine when none can build the image, and why.</returns>

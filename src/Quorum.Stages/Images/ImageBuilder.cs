@@ -12,7 +12,7 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(20);
 
     /// <summary>Reads a variable of this process.</summary>
-    internal Func<string, string?> Variable { get; init; } = Environment.GetEnvironmentVariable;
+    internal Func<string, string?> Variable { get; init; } = RunEnvironment.Get;
 
     /// <param name="arguments">Build arguments.</param>
     /// <exception cref="StageException">The build failed; the message names the step and shows its last lines.</exception>

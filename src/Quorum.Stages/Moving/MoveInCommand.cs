@@ -85,8 +85,7 @@ internal sealed record MoveInCommand(
         CommandRun run, ElasticsearchClient client, RestoreSource source, Func<MoveRound, Task<StageOutcome>> work)
     {
         var request = Request;
-        var readVariable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
-        using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, readVariable, run.Context.Clock);
+        using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, RunEnvironment.Get, run.Context.Clock);
         try
         {
             await source.OpenAsync(client, run.Cancellation);

@@ -75,7 +75,7 @@ public static class MissingAccess
 
     private static Remedy LoginRemedy()
     {
-        var hasExported = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("AWS_SESSION_TOKEN"));
+        var hasExported = !string.IsNullOrEmpty(RunEnvironment.Get("AWS_SESSION_TOKEN"));
         return Remedy.Join(
         [
             hasExported ? CredentialAdvice.ForExportedCredentials : Remedy.None,

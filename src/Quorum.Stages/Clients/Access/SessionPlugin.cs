@@ -37,7 +37,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     {
         var file = settings.SessionPlugin is { } configuredPath
             ? Path.GetFullPath(configuredPath, settings.Root)
-            : Find(Environment.GetEnvironmentVariable("PATH"));
+            : Find(RunEnvironment.Get("PATH"));
         if (file is null) return null;
         return settings.Cloud == CloudKind.Local
             ? new(file, settings.Region, settings.LocalEndpoint, settings.LocalKeyFile)

@@ -153,7 +153,7 @@ public sealed partial class AwsClients : IDisposable
     {
         var region = RegionEndpoint.GetBySystemName(_settings.Region);
         var host = IsGlobal(service) ? service : $"{service}.{region.SystemName}";
-        return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL") ?? $"https://{host}.{region.PartitionDnsSuffix}";
+        return RunEnvironment.Get("AWS_ENDPOINT_URL") ?? $"https://{host}.{region.PartitionDnsSuffix}";
     }
 
     /// <summary>The embedded AWS has its own access key, so real credentials are never sent to it.</summary>

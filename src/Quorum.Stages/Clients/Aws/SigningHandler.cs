@@ -15,7 +15,9 @@ internal sealed class SigningHandler(AWSCredentials key, string region, string s
     /// <summary>Signs the request again with AWS's time if this machine's clock is wrong, as the SDK does for its own calls.</summary>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+#pragma warning disable RS0030 // The SDK signs with the machine's time, and a server checks both kinds of request alike.
         var response = await SendSignedAsync(request, DateTime.UtcNow, cancellationToken);
+#pragma warning restore RS0030
         if (response.IsSuccessStatusCode || response.Headers.Date is not { } awsTime) return response;
 
         var error = await response.Content.ReadAsStringAsync(cancellationToken);

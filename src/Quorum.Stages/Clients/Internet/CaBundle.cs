@@ -28,7 +28,7 @@ internal sealed class CaBundle : DelegatingHandler
     }
 
     /// <summary>The path in <c>AWS_CA_BUNDLE</c>, or null if the variable is not set.</summary>
-    private static string? ConfiguredFile => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } file ? file : null;
+    private static string? ConfiguredFile => RunEnvironment.Get(Variable) is { Length: > 0 } file ? file : null;
 
     /// <summary>
     /// Creates the innermost HTTP handler for an AWS or registry client. Elasticsearch clients do not use it, because they trust only the

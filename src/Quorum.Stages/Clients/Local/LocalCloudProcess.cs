@@ -277,7 +277,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         SecretVariables.RemoveFrom(start.Environment);
         // Make the paths in Docker's environment variables absolute, because the embedded AWS has a different working directory.
         foreach (var name in (string[])["DOCKER_CONFIG", "DOCKER_CERT_PATH"])
-            if (Environment.GetEnvironmentVariable(name) is [_, ..] path) start.Environment[name] = Path.GetFullPath(path);
+            if (RunEnvironment.Get(name) is [_, ..] path) start.Environment[name] = Path.GetFullPath(path);
         // Skip the system's CA certificates, which OpenSSL is slow to load. Simulated nodes trust only the cluster's CA.
         if (runtime == "simulated" && OperatingSystem.IsLinux())
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";

@@ -21,14 +21,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     /// <summary>Whether this run may deploy something that its commit does not declare, although git shows no such edit.</summary>
     public bool DiffersFromCommit { get; set; }
 
-    private static string Actor
-    {
-        get
-        {
-            var variable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
-            return variable("GITHUB_RUN_ID") is [_, ..] run ? $"{variable("GITHUB_ACTOR")} in GitHub run {run}" : Environment.UserName;
-        }
-    }
+    private static string Actor => RunEnvironment.Get("GITHUB_RUN_ID") is [_, ..] run
+        ? $"{RunEnvironment.Get("GITHUB_ACTOR")} in GitHub run {run}"
+        : Environment.UserName;
 
     /// <exception cref="StageException">SSM cannot be read.</exception>
     public async Task<Deployed> ReadAsync(CancellationToken cancellation) => (await ReadStoredAsync(cancellation)).Record.Deployed;

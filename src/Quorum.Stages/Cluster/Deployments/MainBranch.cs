@@ -17,8 +17,7 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
 
     private readonly Checkout _checkout = new(root);
 
-    public static MainBranch Of(QuorumSettings settings) => new(
-        settings.Infra.GitHubBranch, settings.Root, Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable);
+    public static MainBranch Of(QuorumSettings settings) => new(settings.Infra.GitHubBranch, settings.Root, RunEnvironment.Get);
 
     /// <summary>The option gitHubBranch. While that has its default, master takes the place of a main that does not exist.</summary>
     public string Name =>

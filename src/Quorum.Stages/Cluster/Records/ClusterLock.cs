@@ -45,7 +45,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     {
         get
         {
-            var run = Environment.GetEnvironmentVariable("GITHUB_RUN_ID");
+            var run = RunEnvironment.Get("GITHUB_RUN_ID");
             return string.IsNullOrEmpty(run) ? Environment.UserName : $"GitHub run {run}";
         }
     }

@@ -22,8 +22,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     {
         CheckoutReview.Of(run.Context).RequireComplete(SourceFolders.All(run.Settings));
         var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
-        var readVariable = Invocation.Current?.GetVariable ?? Environment.GetEnvironmentVariable;
-        var github = new GitHubActions(readVariable, Console.Out, Redaction.Shared);
+        var github = new GitHubActions(RunEnvironment.Get, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + CommitSuffix(plan.Kept.Commit, github.IsActive));
 
         // A CI job always prints the complete plan, because the reader of its log cannot add --verbosity verbose.

@@ -1,4 +1,4 @@
-using System.Collections;
+using Quorum.Foundation;
 
 namespace Quorum.Settings;
 
@@ -13,9 +13,7 @@ public sealed record InputSources(
 {
     public static InputSources OfThisProcess() => new(
         Environment.GetCommandLineArgs()[1..],
-        Environment.GetEnvironmentVariables()
-            .Cast<DictionaryEntry>()
-            .ToDictionary(each => $"{each.Key}", each => $"{each.Value}"),
+        RunEnvironment.OfProcess(),
         Environment.CurrentDirectory,
         Directory.Exists,
         ReadFromDisk);

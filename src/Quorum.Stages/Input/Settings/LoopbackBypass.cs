@@ -1,3 +1,5 @@
+using Quorum.Foundation;
+
 namespace Quorum.Settings;
 
 /// <summary>
@@ -16,7 +18,7 @@ public static class LoopbackBypass
     public static void Install()
     {
         const StringSplitOptions splitOptions = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
-        var lists = Variables.Select(Environment.GetEnvironmentVariable).OfType<string>();
+        var lists = Variables.Select(RunEnvironment.Get).OfType<string>();
         var existingHosts = lists.SelectMany(hosts => hosts.Split(',', splitOptions));
 
         var all = string.Join(',', existingHosts.Union(Hosts));

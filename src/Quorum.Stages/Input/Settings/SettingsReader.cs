@@ -18,7 +18,7 @@ public static class SettingsReader
         {
             Root = root,
             Profile = profile,
-            AwsEndpoint = Uri.TryCreate(Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL"), UriKind.Absolute, out var endpoint)
+            AwsEndpoint = Uri.TryCreate(RunEnvironment.Get("AWS_ENDPOINT_URL"), UriKind.Absolute, out var endpoint)
                 ? endpoint
                 : null,
             KnownVersions = KnownVersionsFile.OrBuiltIn(root),

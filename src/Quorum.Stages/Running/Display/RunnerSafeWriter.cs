@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Foundation;
 
 namespace Quorum.Running.Display;
 
@@ -17,7 +18,7 @@ internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
     public override Encoding Encoding => inner.Encoding;
 
     public static TextWriter WrapIfInGitHubActions(TextWriter console) =>
-        Environment.GetEnvironmentVariable("GITHUB_ACTIONS") == "true" ? new RunnerSafeWriter(console) : console;
+        RunEnvironment.Get("GITHUB_ACTIONS") == "true" ? new RunnerSafeWriter(console) : console;
 
     public override void Write(char value) => Write($"{value}");
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Quorum.Foundation;
 using Spectre.Console;
 
 namespace Quorum.Reporting;
@@ -49,7 +50,7 @@ public static class Terminal
     {
         // The engine switches a Windows console to UTF-8 later. A writer that was taken before would keep the old code page.
         if (OperatingSystem.IsWindows()) Console.OutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
-        if (redirected || !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR")))
+        if (redirected || !string.IsNullOrEmpty(RunEnvironment.Get("NO_COLOR")))
             Environment.SetEnvironmentVariable("TERM", "dumb");
     }
 

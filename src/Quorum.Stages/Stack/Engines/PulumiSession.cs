@@ -19,8 +19,8 @@ internal sealed class PulumiSession(QuorumSettings settings)
     /// <returns>Null when the stack is missing and is not to be created.</returns>
     public async Task<WorkspaceStack?> OpenAsync(bool create, CancellationToken cancellation)
     {
-        PulumiCommandCheck.ThrowIfMissing(Environment.GetEnvironmentVariable("PATH"));
-        RequirePassphraseIfNeeded(Environment.GetEnvironmentVariable);
+        PulumiCommandCheck.ThrowIfMissing(RunEnvironment.Get("PATH"));
+        RequirePassphraseIfNeeded(RunEnvironment.Get);
         var args = new LocalProgramArgs(settings.Profile, Path.Combine(settings.Root, "infra"))
         {
             SecretsProvider = settings.Infra.SecretsProvider is { Length: > 0 } provider ? provider : null,

@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Settings;
 
 namespace Quorum.Stack.Engines;
@@ -31,8 +32,7 @@ internal static class PulumiVariables
     ];
 
     /// <summary>Returns the names of the harmful variables that are set in this process.</summary>
-    public static IEnumerable<string> FindHarmful() =>
-        Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(IsHarmful).Order(StringComparer.Ordinal);
+    public static IEnumerable<string> FindHarmful() => RunEnvironment.OfProcess().Keys.Where(IsHarmful).Order(StringComparer.Ordinal);
 
     public static IEnumerable<string> Warnings(QuorumSettings settings) =>
         settings.Cloud == CloudKind.Aws ? FindHarmful().Select(WarningOf) : [];
