@@ -31,25 +31,14 @@ internal sealed class EarlyDeclarations(CommandRun run, ProvisionedCluster clust
             + $"which may fix the cause: {whyNot}");
     }
 
-    public async Task<T> ApplyIfHaltedAsync<T>(Task<T> step)
+    /// <summary>Applies the changes that need not wait for the halted roll.</summary>
+    /// <returns>The failure with lines about the changes that are in effect, or null if there is nothing to add.</returns>
+    public async Task<StageException?> ApplyAfterAsync(StageException halt)
     {
-        await ApplyIfHaltedAsync((Task)step);
-        return await step;
-    }
+        var messages = halt.IsHeldBySlot ? await ApplyAfterHaltAsync() : AppliedLoginMessages();
+        if (messages.Count == 0) return null;
 
-    public async Task ApplyIfHaltedAsync(Task step)
-    {
-        try
-        {
-            await step;
-        }
-        catch (StageException failure) when (failure.InnerException is not OutOfTimeException)
-        {
-            var messages = failure.IsHeldBySlot ? await ApplyAfterHaltAsync() : AppliedLoginMessages();
-            if (messages.Count == 0) throw;
-
-            throw CombineFailure(failure, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
-        }
+        return CombineFailure(halt, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
     }
 
     private IReadOnlyList<string> AppliedLoginMessages() => declarations.AppliedBeforeTheRoll is [_, ..] changes

@@ -124,6 +124,15 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
             throw refusal;
     }
 
+    /// <summary>Begins an outcome's summary with the result of <see cref="DescribeRevertAsync"/>, if there is one.</summary>
+    public static StageOutcome WithRevertNotice(StageOutcome outcome, string? revertNotice)
+    {
+        if (revertNotice is null) return outcome;
+
+        var summary = $"{RevertNoticePrefix} {revertNotice}; {outcome.Summary}";
+        return (outcome with { Summary = summary }).With(RevertNoticePrefix, revertNotice);
+    }
+
     /// <summary>Checks whether deploying this checkout would revert commits that are deployed to the cluster.</summary>
     /// <returns>A phrase that can follow <see cref="RevertNoticePrefix"/>, or null if no commit would be reverted.</returns>
     public async Task<string?> DescribeRevertAsync(CancellationToken cancellation)
