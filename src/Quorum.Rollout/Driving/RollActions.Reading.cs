@@ -104,7 +104,7 @@ internal sealed partial class RollActions
                 world.Events.Troubled(world.Clock.Now, trouble.Message);
                 await world.Clock.Delay(policy.Poll.Shortest, cancellation);
             }
-            catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+            catch (Exception trouble) when (trouble.IsPortFailure)
             {
                 throw new StageException(
                     $"the roll's saved progress cannot be read from SSM: {trouble.Message}",
@@ -120,7 +120,7 @@ internal sealed partial class RollActions
         {
             _ecs = await world.Ecs.ReadAsync(Goal, cancellation);
         }
-        catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+        catch (Exception trouble) when (trouble.IsPortFailure)
         {
             _ecs = _ecs with { Unread = trouble.Message };
         }
@@ -129,7 +129,7 @@ internal sealed partial class RollActions
         {
             _instances = await world.Instances!.ReadAsync(Goal, cancellation);
         }
-        catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+        catch (Exception trouble) when (trouble.IsPortFailure)
         {
             _instances = InstanceSnapshot.Unreadable(trouble.Message, Goal.Slots.Length);
         }

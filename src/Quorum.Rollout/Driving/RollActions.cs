@@ -74,7 +74,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 OpenSet = kind == RollEnd.Halted ? _record.OpenSet : SlotSet.Empty,
             });
         }
-        catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+        catch (Exception trouble) when (trouble.IsPortFailure)
         {
             // The end is true all the same. The next run finds the roll unfinished, looks, and comes to the same end.
             world.Events.Troubled(world.Clock.Now, trouble.Message);
@@ -179,7 +179,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         {
             await world.Elasticsearch.FlushAsync(CancellationToken.None);
         }
-        catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+        catch (Exception trouble) when (trouble.IsPortFailure)
         {
             world.Events.Troubled(world.Clock.Now, $"the indices could not be flushed; continuing without a flush: {trouble.Message}");
         }

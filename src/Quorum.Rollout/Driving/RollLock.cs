@@ -106,7 +106,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
             {
                 if (await FindOtherHolderAsync(now: true) is { } holder) OnLost?.Invoke(holder);
             }
-            catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
+            catch (Exception failure) when (failure.IsPortFailure)
             {
                 events.Troubled(clock.Now, failure.Message);
             }
@@ -120,7 +120,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
         {
             if (!owner.IsLent) await store.ReleaseAsync(owner, CancellationToken.None);
         }
-        catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure.IsPortFailure)
         {
             // The lock expires by itself.
             events.Troubled(clock.Now, failure.Message);

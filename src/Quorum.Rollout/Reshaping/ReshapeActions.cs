@@ -206,7 +206,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         {
             return await world.Ecs.ReadAsync(shape.Goal, cancellation);
         }
-        catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure.IsPortFailure)
         {
             return EcsSnapshot.Unreadable(failure.Message, shape.Goal.Slots.Length);
         }

@@ -65,7 +65,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
                 _ports.Events.Troubled(_ports.Clock.Now, failure.Message);
                 await PauseAsync(policy.Poll.Shortest * errorsInARow / policy.Poll.Share, cancellation);
             }
-            catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
+            catch (Exception failure) when (failure.IsPortFailure)
             {
                 return CreateResult(RollEnd.Halted, HaltReason.Refused(failure.Message));
             }
@@ -174,7 +174,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             var explanation = await world.Port.ExplainAsync(shard, copy.Primary, view.RollView.NameOf(copy.Slot), cancellation);
             return [stalled with { Text = $"{stalled.Text}: {explanation}" }];
         }
-        catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure.IsPortFailure)
         {
             _ports.Events.Troubled(_ports.Clock.Now, failure.Message);
             return halt.Why;
@@ -201,7 +201,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 
                 await _actions.ExecuteAsync(view, cleanupStep);
             }
-            catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
+            catch (Exception failure) when (failure.IsPortFailure)
             {
                 _ports.Events.Troubled(_ports.Clock.Now, failure.Message);
                 await PauseAsync(TimeSpan.Zero, CancellationToken.None);

@@ -50,7 +50,7 @@ internal sealed record TestAlarmCommand : Command
                 problems.AddRange(recipients.Problems);
                 if (recipients is { ConfirmedRecipients: [], Problems: [] }) problems.Add($"{topic} has no confirmed subscriber");
             }
-            catch (Exception failure) when (failure is RefusedPortException or TransientPortException)
+            catch (Exception failure) when (failure.IsPortFailure)
             {
                 // Only warn if the subscribers cannot be listed, because a topic that the user supplied may be in another AWS account.
                 notifiedRecipients.Add(topic);

@@ -1,5 +1,4 @@
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 
@@ -22,7 +21,7 @@ internal sealed class OtherCopies(StageContext context)
             var shards = (await client.ShardsAsync(cancellation)).GroupBy(copy => copy.ShardName);
             return shards.All(copies => copies.Any(copy => copy.Serves && !excludedSlots.Contains(copy.NodeName)));
         }
-        catch (Exception failure) when (failure is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             return false;
         }

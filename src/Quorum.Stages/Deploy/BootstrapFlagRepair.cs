@@ -34,7 +34,7 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
             var hasSlots = services.Any(service => ForeignResources.IsOurs(service, context.Settings.ClusterName));
             if (hasSlots) await RestoreAsync(await context.FindClusterAsync(cancellation), cancellation);
         }
-        catch (Exception failure) when (failure is StageException or TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure.IsRemoteFailure)
         {
             // Let the user's command continue even though the SSM parameter could not be recreated. If the nodes are unreachable, that
             // command may be the one that brings them back.

@@ -53,13 +53,16 @@ internal sealed class EarlyDeclarations(CommandRun run, ProvisionedCluster clust
             await declarations.ApplyLoginsAsync(cluster, CheckRemovalsAsync, run.Progress, run.Cancellation);
             return null;
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
+        catch (Exception failure) when (MayPass(failure))
         {
             return failure.Message;
         }
 
         Task CheckRemovalsAsync(IReadOnlyList<Difference> changes) => removals.RequireForLoginsAsync(cluster, changes, run.Cancellation);
     }
+
+    /// <summary>A refusal by AWS is not tolerated, because AWS would refuse the same call after the roll.</summary>
+    private static bool MayPass(Exception failure) => failure.IsRemoteFailure && failure is not RefusedPortException;
 
     private static StageException CombineFailure(StageException halt, string lines) => halt is RollEndedException { Report: var report }
         ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = halt.Evidence }
@@ -77,7 +80,7 @@ internal sealed class EarlyDeclarations(CommandRun run, ProvisionedCluster clust
             await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
             return await declarations.ApplyBeforeTheRollAsync(cluster, run.Progress, run.Cancellation);
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
+        catch (Exception failure) when (MayPass(failure))
         {
             var failureMessage = $"The changes in {DeclarationsDeployer.Title} are normally applied even if the roll halts, "
                 + $"but that step failed too: {failure.Message}";

@@ -76,7 +76,7 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
         {
             return await steps;
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             throw new AfterRollException(failure) { Evidence = rolled };
         }

@@ -85,7 +85,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             foreach (var line in report.HowToDelete()) run.Output.Say(line);
             return outcome;
         }
-        catch (Exception e) when (e is TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsPortFailure)
         {
             const string permissions =
                 "ecs:DeleteService, ecs:DeregisterContainerInstance, ecs:Describe*, ecs:List*, ssm:DeleteParameter";

@@ -1,6 +1,7 @@
 using Amazon.EC2.Model;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Pricing;
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -120,7 +121,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
         {
             return await AwsFailures.Classify(what, read, cancellation);
         }
-        catch (Exception failure) when (failure is TransientPortException or RefusedPortException or StageException)
+        catch (Exception failure) when (failure.IsRemoteFailure)
         {
             return [new($"{what} could not be read ({failure.Message})", UnknownPrice) { KeepsData = mayKeepData }];
         }

@@ -74,7 +74,7 @@ internal sealed class Removals(StageContext context)
                 return DeclaredUsers.WithResolvedRights(file, content).Hash == change.LastApplied!.DeclaredHash;
             };
         }
-        catch (Exception failure) when (failure is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             return null;
         }

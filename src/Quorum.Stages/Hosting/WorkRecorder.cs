@@ -119,8 +119,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     /// Returns true if the command stopped deliberately, in a known state. Returns false if a request got no response or a Pulumi update
     /// was aborted, because it is then unknown what was changed.
     /// </summary>
-    private static bool IsDeliberateStop(Exception failure) =>
-        failure is StageException or ElasticsearchException or RefusedPortException && !IsOutcomeUnknown(failure);
+    private static bool IsDeliberateStop(Exception failure) => failure.IsRemoteFailure && !IsOutcomeUnknown(failure);
 
     private static bool IsOutcomeUnknown(Exception? failure) => failure switch
     {

@@ -228,7 +228,7 @@ internal sealed record RestoreDataCommand(
             foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
             return await action(session, inPlace, plans);
         }
-        catch (Exception e) when (e is ElasticsearchException or TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsRemoteFailure && e is not StageException)
         {
             var cause = e is ElasticsearchException { Cause: not null } refused ? $": {refused.Cause}" : "";
             throw new StageException(

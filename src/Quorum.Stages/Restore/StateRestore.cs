@@ -107,7 +107,7 @@ internal sealed class StateRestore(RestoreSession session)
         {
             await session.Cluster.Kibana!.Service.ResumeAsync(CancellationToken.None);
         }
-        catch (Exception e) when (e is StageException or TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsRemoteFailure)
         {
             // Do not throw, because that would hide the restore's own failure. Running the restore again also starts Kibana.
             session.Run.Output.Say($"Kibana was stopped for the restore, and could not be started again: {e.Message}\n"

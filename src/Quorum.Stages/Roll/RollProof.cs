@@ -62,7 +62,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         {
             throw new TransientPortException($"write proof: {transient.Message}", transient);
         }
-        catch (Exception refused) when (refused is StageException or ElasticsearchException)
+        catch (Exception refused) when (refused.IsClusterFailure)
         {
             _skipReason = refused.Message;
             progress.Report(new("write proof", "none", Detail: refused.Message));

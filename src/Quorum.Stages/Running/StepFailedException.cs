@@ -14,7 +14,7 @@ internal sealed class StepFailedException(string headline, Exception cause)
         {
             return await step;
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             throw new StepFailedException(headline, failure);
         }

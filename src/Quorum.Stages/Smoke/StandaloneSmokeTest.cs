@@ -37,7 +37,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         {
             return await TestAsync(cluster);
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             holder = await _otherRun.HolderAsync(run.Cancellation) ?? holder;
             if (holder is null)

@@ -33,7 +33,7 @@ internal sealed class InterruptedSnapshot(ClusterSnapshots snapshots)
             var complete = await snapshots.TakeOrAdoptAsync(Reason, progress, cancellation);
             return outcome.Warn($"snapshot {partialName} did not save all shards, so the complete snapshot {complete.Snapshot} was taken");
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             // A missing or unreadable repository is ignored here, because the smoke test reports it.
             return partialName is null

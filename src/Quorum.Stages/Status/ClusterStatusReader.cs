@@ -273,7 +273,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         {
             return (await cluster.SurveyAsync(use, cancellation)).Members >= cluster.Infra.Slots.Count;
         }
-        catch (Exception e) when (e is ElasticsearchException or StageException or TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsRemoteFailure)
         {
             // Nodes without a master refuse every login, but their logs still show what is wrong.
             return false;

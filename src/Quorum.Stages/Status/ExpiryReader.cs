@@ -3,11 +3,9 @@ using Quorum.Certificates;
 using Quorum.Clients.Aws;
 using Quorum.Cluster.Expiry;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Infra.Alarms;
 using Quorum.Logins;
 using Quorum.Pipeline;
-using Quorum.Rollout;
 using Quorum.Secrets;
 
 namespace Quorum.Status;
@@ -49,8 +47,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
         {
             return (await read(), null);
         }
-        catch (Exception failure)
-            when (failure is StageException or ElasticsearchException or TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure.IsRemoteFailure)
         {
             return ([], $"{subject} could not be checked: {failure.Message}");
         }

@@ -44,7 +44,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         {
             throw await OutageErrorAsync(run, outage);
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             // An interrupted command, such as a partial Destroy, may be the reason why the cluster cannot be read.
             var unfinished = await UnfinishedCommandsAsync(run);

@@ -280,5 +280,5 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         }
     }
 
-    private static Exception Cause(Exception e) => e is TransientPortException or RefusedPortException ? e.InnerException ?? e : e;
+    private static Exception Cause(Exception e) => e.IsPortFailure ? e.InnerException ?? e : e;
 }

@@ -53,7 +53,7 @@ internal static class AwsFailures
         {
             return await calls();
         }
-        catch (Exception e) when (e is TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsPortFailure)
         {
             throw new StageException($"{what}: {e.Message}", WayOut(e, permissions), e);
         }
@@ -67,7 +67,7 @@ internal static class AwsFailures
         {
             return await calls();
         }
-        catch (Exception e) when (e is TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsPortFailure)
         {
             return otherwise(e);
         }

@@ -112,7 +112,7 @@ public sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction re
         {
             return await AwsFailures.Classify(what, call, cancellation);
         }
-        catch (Exception e) when (e is TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsPortFailure)
         {
             throw new StageException(
                 $"Quorum could not read or write the cluster's secrets in SSM Parameter Store: {e.Message}",

@@ -53,6 +53,7 @@ public sealed class ElasticsearchAdapter(
         }
         catch (Exception e) when (e is ElasticsearchException or TransientPortException)
         {
+            // The roll waits for a cluster that is unreachable. It must not wait after a refusal by AWS or a missing login.
             return ClusterSnapshot.Unreachable(at, e.Message, goal.Slots.Length);
         }
     }

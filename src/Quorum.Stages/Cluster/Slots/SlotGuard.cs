@@ -3,6 +3,7 @@ using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
+using Quorum.Rollout;
 using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
@@ -52,7 +53,7 @@ public sealed class SlotGuard(StageContext context)
             var active = services.Where(service => service.Status == "ACTIVE").Select(service => service.ServiceName);
             foreach (var name in active.Intersect(_removedSlots)) await DeleteServiceAsync(context, name, cancellation);
         }
-        catch (Exception e) when (e is Rollout.TransientPortException or Rollout.RefusedPortException)
+        catch (Exception e) when (e.IsPortFailure)
         {
             throw new StageException(
                 $"Quorum removed the slots {string.Join(", ", _removedSlots)}, but could not delete their ECS services: {e.Message}",
@@ -102,7 +103,7 @@ public sealed class SlotGuard(StageContext context)
             var nodes = await client.NodesAsync(cancellation);
             return (nodes, voting, copies);
         }
-        catch (Exception failure) when (failure is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             throw change.Unanswered(failure);
         }

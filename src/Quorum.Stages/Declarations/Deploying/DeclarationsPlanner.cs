@@ -73,7 +73,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
             var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
             return (content, null);
         }
-        catch (Exception failure) when (failure is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             return (null, failure.Message);
         }

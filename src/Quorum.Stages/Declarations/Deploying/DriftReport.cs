@@ -76,7 +76,7 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
             var couldProbeLogins = await LoginProbe.ProbeAsync(cluster, content, applied, cancellation);
             return new([.. Drift.ChangesSinceDeploy(content, applied)]) { CouldProbeLogins = couldProbeLogins };
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             return new([]) { ReadErrors = [$"cluster/ was not compared: {failure.Message}"] };
         }

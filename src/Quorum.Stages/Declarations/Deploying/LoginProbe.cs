@@ -1,7 +1,6 @@
 using System.Net;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 
@@ -53,7 +52,7 @@ internal static class LoginProbe
 
             return true;
         }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure.IsClusterFailure)
         {
             return false;
         }

@@ -1,7 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Snapshots;
 
@@ -34,7 +33,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
                 ? outcome.With("Synonyms", $"reloaded in {RestoreSelection.Listed(indices)}")
                 : WithReloadWarning(outcome, indices);
         }
-        catch (Exception e) when (e is ElasticsearchException or StageException or TransientPortException or RefusedPortException)
+        catch (Exception e) when (e.IsRemoteFailure)
         {
             return indices is [] ? outcome : WithReloadWarning(outcome, indices);
         }

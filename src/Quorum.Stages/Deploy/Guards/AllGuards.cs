@@ -1,6 +1,5 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Rollout;
 
 using static Quorum.Deploy.Guards.GuardPoint;
 
@@ -145,7 +144,5 @@ internal static class AllGuards
         }
     }
 
-    private static bool IsAFailedRead(Exception failure) =>
-        failure is StageException or ElasticsearchException or RefusedPortException or TransientPortException
-            or Amazon.Runtime.AmazonServiceException;
+    private static bool IsAFailedRead(Exception failure) => failure.IsRemoteFailure || failure is Amazon.Runtime.AmazonServiceException;
 }

@@ -75,7 +75,7 @@ internal sealed record Guard(string Name, GuardPoint Stages, Func<GuardedRun, Ta
             await require(run);
             return null;
         }
-        catch (StageException refusal) when (refusal.InnerException is not (RefusedPortException or TransientPortException))
+        catch (StageException refusal) when (refusal.InnerException is not { IsPortFailure: true })
         {
             return Problem.Of(refusal);
         }

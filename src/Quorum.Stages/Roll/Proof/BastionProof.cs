@@ -82,7 +82,7 @@ internal sealed class BastionProof(
                 var needsRestart = !isRunning && !isLast && _startCount < MaxStarts;
                 if (needsRestart) isRunning = Replay(await BeginAsync(), clients, watcher);
             }
-            catch (Exception failure) when (failure is ElasticsearchException or StageException)
+            catch (Exception failure) when (failure.IsClusterFailure)
             {
                 // Ignore a failed download of the bastion's log, because the next poll catches up. If this was the last poll, nothing
                 // proves that the cluster responded in the missing period, so count that period as an outage.

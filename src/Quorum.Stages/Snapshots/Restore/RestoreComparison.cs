@@ -114,7 +114,7 @@ internal sealed class RestoreComparison(
 
                 uncompared ??= result;
             }
-            catch (Exception failure) when (failure is StageException or ElasticsearchException)
+            catch (Exception failure) when (failure.IsClusterFailure)
             {
                 if (await choice.IsUnchangedAsync(candidate.Index, cancellation)) throw;
 
