@@ -13,7 +13,9 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
 {
     public string Folder { get; } = folder;
 
-    /// <summary>If set, a file that cannot be written is a warning instead of an error. Use it for reports, which no run depends on.</summary>
+    /// <summary>
+    /// If set, a file that cannot be written is a warning instead of an error. Use it for reports, which no run depends on.
+    /// </summary>
     internal Action<string>? Warn { get; init; }
 
     /// <returns>The file's path.</returns>

@@ -8,7 +8,9 @@ internal static class CredentialAdvice
     private static readonly string[] ExportedVariables =
         ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", RunDeadline.CredentialExpiryVariable];
 
-    /// <summary>The SDK cannot use the session of <c>aws login</c> itself, but it can ask the AWS CLI for that session's credentials.</summary>
+    /// <summary>
+    /// The SDK cannot use the session of <c>aws login</c> itself, but it can ask the AWS CLI for that session's credentials.
+    /// </summary>
     public static Remedy ForAwsLogin => $"after {ShellCommand.Of("aws login")}, add a profile that renews itself: {AddProfile}\n"
         + $"then select that profile: {SelectProfile}";
 

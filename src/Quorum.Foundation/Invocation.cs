@@ -77,7 +77,8 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> targets, 
     public IEnumerable<RunOption> ConfigurationOptions(Advice command) => OptionsToRepeat(command).Where(option => !option.IsFromVariable);
 
     private static bool ChangesConfiguration(RunOption option) =>
-        option is { Propagation: OptionPropagation.Configuration } or { Propagation: OptionPropagation.Connection, Name: "--infra-options" };
+        option is { Propagation: OptionPropagation.Configuration }
+            or { Propagation: OptionPropagation.Connection, Name: "--infra-options" };
 
     private bool TargetsOtherProfile(Advice advice) =>
         advice.Options.Any(option => option.Name == Profile && option.Value != profile);

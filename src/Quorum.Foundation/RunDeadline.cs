@@ -57,7 +57,9 @@ internal sealed class RunDeadline(DateTimeOffset deadline, string deadlineCause)
         return jobDeadline is { } end ? new(end, "the job times out") { CredentialExpiry = credentialExpiry } : null;
     }
 
-    /// <summary>Refuses work that the credentials would not outlast. A job's timeout is no reason, because a new job can continue.</summary>
+    /// <summary>
+    /// Refuses work that the credentials would not outlast. A job's timeout is no reason, because a new job can continue.
+    /// </summary>
     /// <param name="activity">What the time is needed for.</param>
     /// <exception cref="StageException">The credentials expire too soon.</exception>
     public void RequireCredentialsFor(DateTimeOffset now, TimeSpan needed, string activity)
@@ -70,7 +72,8 @@ internal sealed class RunDeadline(DateTimeOffset deadline, string deadlineCause)
             RenewalRemedy);
     }
 
-    private static Remedy RenewalRemedy => $"{CredentialAdvice.ForExportedCredentials}\n{CredentialAdvice.ForAwsLogin}\nthen: {Advice.Rerun}";
+    private static Remedy RenewalRemedy =>
+        $"{CredentialAdvice.ForExportedCredentials}\n{CredentialAdvice.ForAwsLogin}\nthen: {Advice.Rerun}";
 
     /// <param name="activity">What the time is needed for.</param>
     /// <exception cref="OutOfTimeException">The remaining time is shorter than the time needed.</exception>

@@ -72,7 +72,9 @@ internal static class RuntimeArea
         world.Set<INodeFaults>(new SimulatedFaults(world, nodes));
     }
 
-    /// <summary>The engine looks for a bind mount's folder on its own machine, which is the host if only its socket is in a container.</summary>
+    /// <summary>
+    /// The engine looks for a bind mount's folder on its own machine, which is the host if only its socket is in a container.
+    /// </summary>
     private static string SharingHint => IsInContainer
         ? "it runs outside this container, so mount the checkout at the path that it has on the host, or use Docker-in-Docker"
         : "share that folder with its virtual machine";

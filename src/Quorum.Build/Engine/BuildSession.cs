@@ -61,7 +61,9 @@ internal sealed class BuildSession
     public async Task RunAsync(Command command)
     {
         _running = command;
-        using var hiddenFiles = Settings.Cloud == CloudKind.Local ? UserAwsFiles.Hide(Path.Combine(Settings.LocalFolder, "no-files")) : null;
+        using var hiddenFiles = Settings.Cloud == CloudKind.Local
+            ? UserAwsFiles.Hide(Path.Combine(Settings.LocalFolder, "no-files"))
+            : null;
         try
         {
             await _runner.RunAsync(command, _interrupted.Token);

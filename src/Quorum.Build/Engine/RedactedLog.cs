@@ -16,7 +16,9 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     private static readonly MessageTemplateParser Parser = new();
     private static ILogger? _installed;
 
-    /// <summary>The errors that Nuke has logged and no command has reported. Nuke's extensions get no other access to a target's error.</summary>
+    /// <summary>
+    /// The errors that Nuke has logged and no command has reported. Nuke's extensions get no other access to a target's error.
+    /// </summary>
     public static ConcurrentQueue<(string Target, string Message)> Failures { get; } = [];
 
     /// <summary>
@@ -57,7 +59,8 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
         inner.Write(new LogEvent(logEvent.Timestamp, logEvent.Level, exception, template, []));
     }
 
-    private static string? TargetOf(LogEvent logEvent) => (logEvent.Properties.GetValueOrDefault("TargetName") as ScalarValue)?.Value as string;
+    private static string? TargetOf(LogEvent logEvent) =>
+        (logEvent.Properties.GetValueOrDefault("TargetName") as ScalarValue)?.Value as string;
 
     // In verbose mode, Nuke logs each call of its own extensions. Dozens of these lines would bury the details that the user asked for.
     private static bool IsExtensionTrace(LogEvent logEvent) =>

@@ -19,14 +19,17 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
     /// <summary>The failures that no command of Quorum has reported, such as those of a team's own targets.</summary>
     public IReadOnlyList<(string Target, string Message)> OtherFailures { get; init; } = [];
 
-    /// <summary>Whether the run has a command that only displays information. Starting the embedded AWS for it is not worth a report.</summary>
+    /// <summary>
+    /// Whether the run has a command that only displays information. Starting the embedded AWS for it is not worth a report.
+    /// </summary>
     public bool HasView { get; init; }
 
     private ArtifactStore Reports => new(runner.Context.Settings.ArtifactsFolder, Redaction.Shared) { Warn = line => console.Say(line) };
 
     private List<StageOutcome> Stages => [.. display.Outcomes, .. display.FailedViewCommands, .. OtherFailures.Select(AsOutcome)];
 
-    private string? StoppedSlots => Stages.Exists(stage => stage.Result == StageResult.Failed) ? runner.Context.Aws.StoppedSlots.Notice : null;
+    private string? StoppedSlots =>
+        Stages.Exists(stage => stage.Result == StageResult.Failed) ? runner.Context.Aws.StoppedSlots.Notice : null;
 
     public void Tell(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {

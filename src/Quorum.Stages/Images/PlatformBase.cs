@@ -12,7 +12,9 @@ internal sealed class PlatformBase(HttpClient http, DockerLogins logins)
 {
     private const string BaseImageArgument = "BASE_IMAGE";
 
-    /// <summary>An engine may already have the image while the registry is unreachable, so the lookup must not delay its build much.</summary>
+    /// <summary>
+    /// An engine may already have the image while the registry is unreachable, so the lookup must not delay its build much.
+    /// </summary>
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Returns the build arguments for the engine. The image's tag stays a hash of the original arguments.</summary>

@@ -82,7 +82,8 @@ public sealed class SkewedClockTests : LabScenario
 
         // The settings name real AWS, but the clients are those of the embedded AWS.
         using var local = ContextAt(skew);
-        using var onAws = new StageContext(Lab.Settings with { Cloud = CloudKind.Aws }, ClockAt(skew)) { Aws = local.Aws, Say = messages.Add };
+        var awsSettings = Lab.Settings with { Cloud = CloudKind.Aws };
+        using var onAws = new StageContext(awsSettings, ClockAt(skew)) { Aws = local.Aws, Say = messages.Add };
         await using var hold = await onAws.Lock.HoldAsync(Lab.Cancellation);
 
         Assert.Equal(waits, messages.Exists(message => message.Contains("so that SSM shows its last changes")));

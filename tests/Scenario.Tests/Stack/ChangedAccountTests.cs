@@ -212,7 +212,8 @@ public sealed class ChangedAccountTests : CompanyScenario
             ["tags"] = new JsonObject { ["GuardDutyManaged"] = isGuardDuty ? "true" : "false" },
         };
         var group = new JsonObject { ["name"] = groupName };
-        Lab.World.Do(() => Account.Put(new("aws:ec2/securityGroup:SecurityGroup", "theirs", "urn:group", group, Custom: true, "sg-theirs")));
+        Lab.World.Do(() =>
+            Account.Put(new("aws:ec2/securityGroup:SecurityGroup", "theirs", "urn:group", group, Custom: true, "sg-theirs")));
         Lab.World.Do(() => Account.Put(new(NetworkInterfaces.Type, "other", "urn:other", inputs, Custom: true, "eni-other")));
 
         var run = await Lab.RunAsync(StackChange.Destroy);

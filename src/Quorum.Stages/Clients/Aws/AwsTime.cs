@@ -28,7 +28,9 @@ internal sealed class AwsTime(IClock clock)
     public DateTimeOffset Now => clock.Now + Offset;
 
     /// <summary>Call this after a first response from AWS.</summary>
-    /// <exception cref="StageException">This machine's clock is too far off for Pulumi, new certificates and expiring credentials.</exception>
+    /// <exception cref="StageException">
+    /// This machine's clock is too far off for Pulumi, new certificates and expiring credentials.
+    /// </exception>
     public void RequireCorrectLocalClock()
     {
         if (Offset.Duration() <= MaxOffset) return;

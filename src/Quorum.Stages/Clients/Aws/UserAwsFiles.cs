@@ -29,7 +29,9 @@ internal static partial class UserAwsFiles
         return original;
     }
 
-    /// <summary>Reads the files as the SDK will. The SDK's own first read would fail with an error that names neither file nor cause.</summary>
+    /// <summary>
+    /// Reads the files as the SDK will. The SDK's own first read would fail with an error that names neither file nor cause.
+    /// </summary>
     /// <exception cref="StageException">The SDK cannot read one of the files.</exception>
     public static void RequireReadable()
     {

@@ -134,7 +134,9 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         _ = _lockLost.CancelAsync();
     }
 
-    /// <summary>Warns once when a heartbeat finds the session expired. Pulumi's provider would retry for up to an hour in silence.</summary>
+    /// <summary>
+    /// Warns once when a heartbeat finds the session expired. Pulumi's provider would retry for up to an hour in silence.
+    /// </summary>
     private sealed class SessionWatch(StageContext context) : IRollEvents
     {
         private bool _hasWarned;

@@ -51,7 +51,9 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     public List<string> PossiblyDeletedIn(ResourceGraph stack) =>
         [.. FailedDeletes.Except(DeniedDeletionsIn(stack).Select(resource => resource.Urn))];
 
-    /// <summary>Adds the failure of the repair that followed. The user must ask an administrator only once, so both denials are joined.</summary>
+    /// <summary>
+    /// Adds the failure of the repair that followed. The user must ask an administrator only once, so both denials are joined.
+    /// </summary>
     public StackException FollowedBy(StageException later)
     {
         var both = $"{Message}{Environment.NewLine}{later.Message}";

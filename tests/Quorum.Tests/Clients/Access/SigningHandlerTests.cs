@@ -16,7 +16,8 @@ public sealed class SigningHandlerTests
     public async Task Call_ThatAwsRefuses_IsSignedAgainInAwsTimeOnlyIfTheClockIsWrong(string refusal, HttpStatusCode expected, int calls)
     {
         var aws = new StubHandler(Respond);
-        using var http = new HttpClient(new SigningHandler(new BasicAWSCredentials("id", "key"), "eu-west-1", "sns") { InnerHandler = aws });
+        var signing = new SigningHandler(new BasicAWSCredentials("id", "key"), "eu-west-1", "sns") { InnerHandler = aws };
+        using var http = new HttpClient(signing);
 
         using var response = await http.PostAsync("http://127.0.0.1/", new StringContent("body"), TestContext.Current.CancellationToken);
 

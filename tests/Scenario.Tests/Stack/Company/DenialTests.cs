@@ -58,7 +58,7 @@ public sealed class DenialTests : CompanyScenario
     {
         await Lab.MustAsync(Provision);
         Lab.World.Get<Provider>().Denied.Deletions.Add(ResourceTypes.LogGroup);
-        var logGroups = Account.Graph.Resources.Where(resource => resource.Type == ResourceTypes.LogGroup).Select(group => group.Urn).ToList();
+        var logGroups = Account.Graph.Resources.Where(each => each.Type == ResourceTypes.LogGroup).Select(group => group.Urn).ToList();
 
         var refusal = await FailsAsync(StackChange.Destroy, "stays in AWS");
         var advised = PrintedAdvice.AllCommands(refusal).Single(command => command.Contains("--allow"));
