@@ -105,7 +105,7 @@ internal static class RuntimeArea
         DockerClient engine;
         try
         {
-            endpoint = DockerEndpoint.Read(Environment.GetEnvironmentVariable("DOCKER_HOST"));
+            endpoint = DockerEndpoint.Read(Environment.GetEnvironmentVariable("DOCKER_HOST"), Environment.GetEnvironmentVariable);
             engine = new DockerClientBuilder().WithEndpoint(endpoint.Address).WithAuthProvider(endpoint.Tls).Build();
         }
         catch (Exception endpointError)

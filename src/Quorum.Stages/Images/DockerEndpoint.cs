@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Docker.DotNet;
-using Quorum.Foundation;
 
 namespace Quorum.Images;
 
@@ -27,15 +26,17 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
 
     /// <param name="host">The value of DOCKER_HOST, which overrides the Docker context.</param>
     /// <exception cref="Exception">Docker's configuration is invalid. The exception type depends on the error.</exception>
-    public static DockerEndpoint Read(string? host)
+    public static DockerEndpoint Read(string? host, Func<string, string?> readVariable)
     {
         var folder = ConfigurationFolder(Variable);
-        if (!string.IsNullOrEmpty(host)) return FromVariables(host, folder);
+        if (!string.IsNullOrEmpty(host)) return FromVariables(host, folder, Variable);
 
         var context = Variable("DOCKER_CONTEXT") ?? ReadJson<Configuration>(Path.Combine(folder, "config.json"))?.CurrentContext;
         return context is null or "" or DefaultContext
             ? new(DockerConfig.Instance.GetEndpoint(DefaultContext), Context: null, Tls: null)
             : FromContext(context, folder);
+
+        string? Variable(string name) => readVariable(name) is [_, ..] value ? value : null;
     }
 
     /// <summary>Fails at once if the engine's named pipe does not exist. .NET would wait for the pipe until the timeout.</summary>
@@ -54,12 +55,12 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
 
     public override string ToString() => Context is null ? Address.OriginalString : $"{Address.OriginalString} (context '{Context}')";
 
-    private static DockerEndpoint FromVariables(string host, string folder)
+    private static DockerEndpoint FromVariables(string host, string folder, Func<string, string?> variable)
     {
         var address = new Uri(host.Contains('/') ? host : $"tcp://{host}");
-        var verifiesTls = Variable("DOCKER_TLS_VERIFY") is not null;
-        var usesTls = address.Scheme == "tcp" && (verifiesTls || Variable("DOCKER_TLS") is not null);
-        return new(address, Context: null, usesTls ? new(Variable("DOCKER_CERT_PATH") ?? folder, verifiesTls) : null);
+        var verifiesTls = variable("DOCKER_TLS_VERIFY") is not null;
+        var usesTls = address.Scheme == "tcp" && (verifiesTls || variable("DOCKER_TLS") is not null);
+        return new(address, Context: null, usesTls ? new(variable("DOCKER_CERT_PATH") ?? folder, verifiesTls) : null);
     }
 
     private static DockerEndpoint FromContext(string context, string folder)
@@ -73,8 +74,6 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
         var usesTls = address.Scheme == "tcp" && (Directory.Exists(tlsFolder) || !verifiesTls);
         return new(address, context, usesTls ? new(tlsFolder, verifiesTls) : null);
     }
-
-    private static string? Variable(string name) => RunEnvironment.Get(name) is [_, ..] value ? value : null;
 
     private static T? ReadJson<T>(string file)
     {

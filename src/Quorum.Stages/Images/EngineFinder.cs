@@ -60,7 +60,7 @@ public sealed class EngineFinder(string? host = null)
         DockerClient client;
         try
         {
-            endpoint = DockerEndpoint.Read(_host);
+            endpoint = DockerEndpoint.Read(_host, RunEnvironment.Get);
             client = new DockerClientBuilder().WithEndpoint(endpoint.Address).WithAuthProvider(new LoopbackPush(endpoint.Tls)).Build();
         }
         catch (Exception error) when (_host.Length == 0)

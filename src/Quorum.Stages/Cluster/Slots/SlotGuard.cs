@@ -21,7 +21,7 @@ public sealed class SlotGuard(StageContext context)
 
     /// <summary>Checks the plan without changing anything. Skips the check if the plan changes no volume.</summary>
     /// <exception cref="StageException">The plan would shrink a volume, lose a shard or leave the masters without a quorum.</exception>
-    public async Task RequireAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
+    public async Task RequireAsync(IReadOnlyCollection<Provisioning.PlannedStep> plan, CancellationToken cancellation)
     {
         if (!DriftGuard.ChangesVolumes(plan)) return;
 
