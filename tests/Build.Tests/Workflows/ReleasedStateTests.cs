@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Build.Tests.Documents;
 using Quorum.Certificates;
 using Quorum.Rollout;
@@ -95,6 +96,24 @@ public sealed class ReleasedStateTests
         var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
         Assert.Single(loaded.SelectMany(all => all!).Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn).Distinct());
         Assert.Equal(BookCount, await client.CountAsync(Index, default));
+    }
+
+    /// <summary>Release 1.5.0 recorded the second pair of <c>--infra-options</c> as an option without a value.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Deploy_ThatAReleaseLeftWithTwoInfraOptions_IsFinishedByThePrintedCommand()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
+        var build = await OpenAsync(lab, "6236dd42", "mid-options.tgz");
+        await build.RunAsync("LocalUp");
+        string[] command = ["Deploy", "--slots-per-zone", "2", "--infra-options", "logRetentionDays=90", "snapshotDays=21"];
+        Assert.Contains(string.Join(' ', command), Regex.Replace((await lab.RunAsync("Status")).Output, @"\s+", " "));
+
+        await build.RunAsync(command);
+
+        Assert.DoesNotContain("finish it with", (await lab.MustAsync("Status")).Output);
+        Assert.Equal(6, (await lab.InstancesAsync("running")).Count);
+        Assert.Equal(BookCount, await (await lab.ClientAsync()).CountAsync(Index, default));
     }
 
     [Fact]
