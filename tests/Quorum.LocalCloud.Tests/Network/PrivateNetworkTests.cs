@@ -106,7 +106,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     }
 
     private static Task DeployAsync(QuorumSettings settings) =>
-        CommandCalls.DeployAsync(settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
+        new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(new SynchronousProgress<StageProgress>(_ => { }), default);
 
     private async Task<(QuorumSettings Settings, List<IPEndPoint> Addresses)> StartAsync()
     {

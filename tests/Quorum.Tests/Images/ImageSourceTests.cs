@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
-using Quorum.Deploy;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;
@@ -135,7 +134,7 @@ public sealed class ImageSourceTests : IDisposable
     {
         using var context = new StageContext(_folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings, SystemClock.Instance);
 
-        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().PreviewOnAsync(context));
+        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImage(context).PreviewAsync(CancellationToken.None));
 
         Assert.Contains("without a master", error.Message);
     }

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Amazon.ECR.Model;
 using Docker.DotNet.Models;
-using Quorum.Deploy;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Local;
@@ -58,7 +57,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<BuiltImage> BuildAsync(StageResult expected)
     {
-        var (outcome, built) = await new BuildImageCommand().RunOnAsync(context!, Progress, cancellation: Cancellation);
+        var (outcome, built) = await new BuildImage(context!).RunAsync(Progress, Cancellation);
         Assert.Equal(expected, outcome.Result);
         if (built.Digest is null && built.Packed is null)
             left.AddRange(built.Parts.SelectMany(part => new[] { part.Name, $"127.0.0.1:{context!.Settings.LocalPort}/{part.Name}" }));
@@ -67,7 +66,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<(StageOutcome Outcome, PushedImage Image)> PushAsync(BuiltImage built)
     {
-        var (outcome, image) = await new PushToEcrCommand().RunOnAsync(context!, built, Progress, cancellation: Cancellation);
+        var (outcome, image) = await new PushToEcr(context!, built).RunAsync(Progress, Cancellation);
         return (outcome, image);
     }
 
@@ -177,7 +176,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     public async Task Push_ManyImagesAfterADeployment_KeepsTheOneThatRuns()
     {
         var settings = await StartAsync(docker: false);
-        await CommandCalls.DeployAsync(settings, SystemClock.Instance, _ => { }, Progress, Cancellation);
+        await new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(Progress, Cancellation);
         var tags = new List<string> { (await BuildAsync(StageResult.Unchanged)).Tag };
 
         while (tags.Count < ImageRetention.KeptUnused + 3)
@@ -195,11 +194,10 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         // A version that is older than the one that runs is refused before anything is built, unless it is allowed by name.
         var older = settings with { ElasticsearchVersion = "8.16.6", BaseImage = "quorum.test/elasticsearch:8.16.6" };
         using var refused = new StageContext(older, SystemClock.Instance);
-        var error = await Assert.ThrowsAsync<StageException>(
-            () => new BuildImageCommand().RunOnAsync(refused, Progress, cancellation: Cancellation));
+        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImage(refused).RunAsync(Progress, Cancellation));
         Assert.Contains("8.17.2 → 8.16.6", error.Message);
         using var allowed = new StageContext(older with { AllowVersions = ["downgrade"] }, SystemClock.Instance);
-        var (outcome, _) = await new BuildImageCommand().RunOnAsync(allowed, Progress, cancellation: Cancellation);
+        var (outcome, _) = await new BuildImage(allowed).RunAsync(Progress, Cancellation);
         Assert.Contains(KeyValuePair.Create("upgrade", "8.17.2 → 8.16.6, explicitly allowed: downgrade"), outcome.Facts);
     }
 }
