@@ -86,7 +86,7 @@ internal sealed partial class Lab
     public async Task RecoverAllSlotsAsync()
     {
         await UntilAsync(async () => (await InstancesAsync("running")).Count >= Settings.ZoneCount * Settings.SlotsPerZone);
-        await DeployAsync();
+        await MustAsync("Deploy");
     }
 
     /// <summary>Returns the tasks that stopped within the last hour.</summary>

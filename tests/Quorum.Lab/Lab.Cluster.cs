@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;
@@ -26,6 +27,8 @@ internal sealed partial class Lab
 
     private readonly ConcurrentQueue<StageContext> _contexts = new();
 
+    public static SynchronousProgress<StageProgress> SilentProgress { get; } = new(_ => { });
+
     private QuorumSettings DirectAccessSettings => Settings with { Access = "direct" };
 
     public static IEnumerable<SlotStatus> Slots(ClusterStatus status) => status.Zones.SelectMany(zone => zone.Slots);
@@ -38,6 +41,13 @@ internal sealed partial class Lab
     public string VolumeFolderOf(string slot) => Path.Combine(Settings.LocalFolder, "volumes", slot);
 
     public Task<T> OnClusterAsync<T>(Func<ProvisionedCluster, Task<T>> work) => OnClusterAsync((_, cluster) => work(cluster));
+
+    /// <summary>Gives the existing cluster to a test of one of a command's parts. To run a command, type its command line.</summary>
+    public async Task<T> OnClusterAsync<T>(Func<StageContext, ProvisionedCluster, Task<T>> work, QuorumSettings? settings = null)
+    {
+        using var context = new StageContext(settings ?? Settings, Clock);
+        return await work(context, await context.ReadClusterAsync(Cancellation));
+    }
 
     public Task<ClusterStatus> StatusAsync() => OnClusterAsync(cluster => cluster.StatusAsync(Cancellation));
 

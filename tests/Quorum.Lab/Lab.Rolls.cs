@@ -3,46 +3,38 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
-using Quorum.Settings;
 using Quorum.Smoke;
 
 namespace Quorum.Testing;
 
 /// <summary>The result of one deployment.</summary>
-/// <param name="Failure">The error that stopped the deployment, or null if it succeeded.</param>
-internal sealed record DeployRun(IReadOnlyList<StageOutcome> Outcomes, RollReport? Roll, ProofResult? Proof, StageException? Failure);
+/// <param name="Rolled">The result of the roll, or null if the deployment ended before it.</param>
+internal sealed record DeployRun(IReadOnlyList<StageOutcome> Outcomes, RolledCluster? Rolled, string Output)
+{
+    public RollReport? Roll => Rolled?.Report;
+
+    public ProofResult? Proof => Rolled?.Proof;
+
+    /// <summary>The stage that stopped the deployment, or null if it succeeded.</summary>
+    public StageOutcome? Failure => Outcomes.FirstOrDefault(outcome => outcome.Result == StageResult.Failed);
+
+    public StageOutcome this[string stage] => Outcomes.Single(outcome => outcome.Stage == stage);
+}
 
 // Helpers for scenarios that inspect a roll, whether it succeeds or fails.
 internal sealed partial class Lab
 {
-    /// <summary>Runs the stages of Deploy. If the deployment halts or is refused, the error is returned instead of thrown.</summary>
-    public async Task<DeployRun> TryDeployAsync(
-        QuorumSettings? settings = null, Action<StageProgress>? onProgress = null, CancellationToken ctrlC = default)
+    /// <summary>Runs <c>Deploy</c> with the options. The deployment may halt or be refused.</summary>
+    public async Task<DeployRun> TryDeployAsync(string[]? options = null, RunHooks? hooks = null)
     {
-        ProgressMessages.Clear();
-        var progress = new SynchronousProgress<StageProgress>(step =>
-        {
-            lock (ProgressMessages) ProgressMessages.Add($"{step.Item}: {step.State}");
-            onProgress?.Invoke(step);
-        });
-        var outcomes = new List<StageOutcome>();
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, ctrlC);
-        try
-        {
-            var rolled = await CommandCalls.DeployAsync(settings ?? Settings, Clock, outcomes.Add, progress, linkedSource.Token);
-            return new(outcomes, rolled.Report, rolled.Proof, null);
-        }
-        catch (StageException failure)
-        {
-            var rolled = failure.Evidence as RolledCluster;
-            return new(outcomes, rolled?.Report, rolled?.Proof, failure);
-        }
+        var run = await RunAsync(["Deploy", .. options ?? []], hooks);
+        return new(LastReport().Stages, _results.Of<RolledCluster>(), run.Output);
     }
 
-    public async Task<DeployRun> MustDeployAsync(QuorumSettings? settings = null)
+    public async Task<DeployRun> MustDeployAsync(params string[] options)
     {
-        var run = await TryDeployAsync(settings);
-        GuaranteeViolatedException.Require(run.Failure is null, $"{run.Failure}");
+        var run = await TryDeployAsync(options);
+        GuaranteeViolatedException.Require(run.Failure is null, $"Deploy failed: {run.Output}");
         if (IsReal) await RequireRealNodesAsync();
         return run;
     }

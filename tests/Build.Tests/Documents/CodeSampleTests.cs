@@ -71,7 +71,7 @@ public sealed partial class CodeSampleTests
             """;
         build.CompileInPlaceOf(friendAssembly, samples[0], component);
         build.CompileBuild("class Build : NextQuorumBuild { static int Main() => Run<Build>(); }", $"{friendAssembly}.dll");
-        await lab.DeployAsync();
+        await lab.MustAsync("Deploy");
 
         Assert.Matches("Flush +Changed .*all indices are flushed", await build.RunAsync("Flush"));
     }

@@ -36,13 +36,16 @@ public sealed class LocalPortTests
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var chosenPort = lab.Settings.LocalPort;
         using var other = new TcpListener(IPAddress.Loopback, chosenPort);
-        using var context = new Quorum.Pipeline.StageContext(lab.Settings, SystemClock.Instance);
 
-        // Occupy the port at the first progress report, which LocalUp sends after it has chosen the port.
-        var occupyPortOnProgress = new SynchronousProgress<StageProgress>(_ => other.Start());
-        var outcome = await new LocalUpCommand().RunOnAsync(context, progress: occupyPortOnProgress);
+        var outcome = await lab.OutcomeOfAsync(["LocalUp"], new() { OnOutput = OccupyPort });
 
         Assert.Contains($"(port {chosenPort} was in use)", outcome.Summary, StringComparison.Ordinal);
+
+        // LocalUp prints this line after it has chosen the port.
+        void OccupyPort(string printed)
+        {
+            if (printed.Contains("embedded AWS: checking", StringComparison.Ordinal)) other.Start();
+        }
     }
 
     /// <summary>After a reboot, a stale pid file may contain a process id and a port that other programs now use.</summary>

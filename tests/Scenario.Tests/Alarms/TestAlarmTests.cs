@@ -2,15 +2,11 @@ using System.Text.Json.Nodes;
 using Quorum.Alarms;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
-using Quorum.Deploy;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Scenarios.Clients;
-using Quorum.Settings;
-using Quorum.Verification;
 
 namespace Quorum.Scenarios.Alarms;
 
@@ -24,20 +20,21 @@ public sealed class TestAlarmTests : LabScenario
     public async Task Alarm_SentByTheDeployRole_ReachesThoseWhoConfirmed()
     {
         using var administrator = await StartAsync($"alarmEmails={Ann},{Bob};gitHubRepository=octo-org@1234/octo-repo@5678");
-        Assert.Contains("There is no alarm", await FailureAsync(new TestAlarmCommand().RunOnAsync(administrator)));
-        await new ProvisionInfraCommand().RunOnAsync(administrator);
+        Assert.Contains("There is no alarm", (await Lab.FailureOfAsync("TestAlarm")).Summary);
+        await Lab.MustAsync("ProvisionInfra");
         var settings = administrator.Settings;
         var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
         using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = role } };
+        var asRole = new RunHooks { Role = role };
 
         await ConfirmAsync(Ann);
-        Assert.Contains($"alarm-mails: {Bob} has not confirmed", await FailureAsync(new VerifyCommand().RunOnAsync(workflow)));
-        Assert.Contains($"went to {Ann}, but {Bob} has not confirmed", await FailureAsync(new TestAlarmCommand().RunOnAsync(workflow)));
+        Assert.Contains($"alarm-mails: {Bob} has not confirmed", (await Lab.FailureOfAsync(["Verify"], asRole)).Summary);
+        Assert.Contains($"went to {Ann}, but {Bob} has not confirmed", (await Lab.FailureOfAsync(["TestAlarm"], asRole)).Summary);
         Assert.Equal((1, 0), (AlarmMailCount(Ann), AlarmMailCount(Bob)));
 
         await ConfirmAsync(Bob);
-        await new ProvisionInfraCommand().RunOnAsync(administrator);
-        Assert.EndsWith($"went to {Ann}, {Bob}", (await new TestAlarmCommand().RunOnAsync(workflow)).Summary);
+        await Lab.MustAsync("ProvisionInfra");
+        Assert.EndsWith($"went to {Ann}, {Bob}", (await Lab.OutcomeOfAsync(["TestAlarm"], asRole)).Summary);
         Assert.Equal((2, 1), (AlarmMailCount(Ann), AlarmMailCount(Bob)));
         await Lab.UntilAlarmAsync("test", "OK");
 
@@ -101,8 +98,9 @@ public sealed class TestAlarmTests : LabScenario
 
     private async Task<StageContext> StartAsync(string options)
     {
-        var started = await new LocalUpCommand().RunOnAsync(Lab.Settings.WithInfraOptions(options), Lab.Clock);
-        return new(started.Value, Lab.Clock);
+        Lab.Set("InfraOptions", options);
+        await Lab.MustAsync("LocalUp");
+        return new(Lab.Settings, Lab.Clock);
     }
 
     private async Task ApplyAsync(string graph)

@@ -3,10 +3,7 @@ using System.Text.RegularExpressions;
 using Quorum.Aws;
 using Quorum.Clients.Access;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Restore;
 using Quorum.Scenarios.Restore;
-using Quorum.Snapshots;
 
 namespace Quorum.Scenarios.Clients;
 
@@ -20,36 +17,34 @@ public sealed partial class RunCommandTests : LabScenario
     [FromNothing(slotsPerZone: 2)]
     public async Task DeployRollDrillAndRestore_ByRunCommand_TakeFewCommandsAndShowNoDocument()
     {
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         var ssmSettings = Lab.Settings with { Access = "ssm" };
+        string[] bySsm = ["--cluster-access", "ssm"];
+        var slowBatching = new RunHooks { Clock = new SlowBatchingClock() };
         using var aws = new AwsClients(ssmSettings, Lab.Clock);
         var seenCommandIds = new HashSet<string>();
 
-        await CommandCalls.DeployAsync(ssmSettings, new SlowBatchingClock(), _ => { }, Lab.SilentProgress);
+        Assert.Null((await Lab.TryDeployAsync(bySsm, slowBatching)).Failure);
         var noOpCommands = await NewCommandsAsync("unchanged");
         Assert.True(noOpCommands.Count is > 0 and <= 20, string.Join('\n', noOpCommands.Select(command => command.Split('{')[0])));
 
         Lab.ConfigureRecovery("60mb");
-        var (outcomes, rolled) = await Lab.DeployAsync(ssmSettings with { WriteProbe = false, WriteProof = true });
+        var rolled = await Lab.MustDeployAsync([.. bySsm, "--write-probe", "false", "--write-proof", "true"]);
         Assert.True(rolled.Proof is { Proved: true, Reads: > 0, Views: > 0, MostZonesDown: <= 1, Health: [_, ..] }, $"{rolled.Proof}");
         // The number of polls depends on the machine's speed, so check only that the test writes need no SSM commands of their own.
-        Assert.DoesNotContain(await NewCommandsAsync(outcomes["RollService"].Summary), command => command.Contains("/_create/w"));
+        Assert.DoesNotContain(await NewCommandsAsync(rolled["RollService"].Summary), command => command.Contains("/_create/w"));
 
         await Lab.CreateIndexAsync("books", shards: 2);
         var documents = Enumerable.Range(1, 5000).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{DocumentText}} {{n}}"}"""));
         await (await Lab.ClientAsync()).BulkCreateAsync("books", documents, default);
-        await Lab.OnClusterAsync(
-            (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster));
-        using (var context = new StageContext(ssmSettings, new SlowBatchingClock()))
-        {
-            var drill = await new RestoreDrillCommand(null).RunOnAsync(context, await context.ReadClusterAsync(default));
-            Assert.Contains("5000 documents, the same checksum", drill.Summary);
-        }
+        await Lab.MustAsync("Snapshot --snapshot-checksums");
+        var drill = await Lab.OutcomeOfAsync(["RestoreDrill", .. bySsm], slowBatching);
+        Assert.Contains("5000 documents, the same checksum", drill.Summary);
         var commandHistory = await NewCommandsAsync("drill");
         // Do not count the polls of the restored shards, because their number depends on the machine's speed.
         Assert.InRange(commandHistory.Count(command => !command.Contains("GET /_cat/")), 1, 17);
 
-        var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssmSettings);
+        var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-", .. bySsm]);
         Assert.EndsWith("5000 documents; 1 index with the original's checksum", restored.Summary);
         commandHistory.AddRange(await NewCommandsAsync("restore"));
         Assert.Contains(commandHistory, command => command.Contains("\"count\":5000,\"sha256\""));

@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using Amazon.Runtime;
 using Quorum.Aws;
-using Quorum.Deploy;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.GitHub;
+using Quorum.Images;
 using Quorum.Inspection;
-using Quorum.Local;
 using Quorum.Pipeline;
-using Quorum.Restore;
 using Quorum.Scenarios.Restore;
 using Quorum.Settings;
 using Quorum.Snapshots;
@@ -29,29 +28,30 @@ public sealed class TunnelScenarioTests : LabScenario
     public async Task DeployRollReshapingAndRestore_WithTheTunnelKilled_LoseNoWriteAndSendNoCommand()
     {
         var plugin = RealPlugin.Require();
-        var tunnelSettings = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
-        tunnelSettings = tunnelSettings with { Access = "ssm", SessionPlugin = plugin };
-        var settings = (await new LocalUpCommand().RunOnAsync(tunnelSettings)).Value;
+        Lab.SetInfraOption("gitHubRepository", "octo-org@1234/octo-repo@5678");
+        Lab.Set("SessionPlugin", plugin);
 
-        await DeployAsync(settings);
+        await DeployAsync();
         var booksDigest = await Lab.FillAsync("books");
 
         Lab.ConfigureRecovery("60mb");
-        var rolled = await DeployAsync(settings);
+        var rolled = await DeployAsync();
         Assert.Equal(3, rolled.Report!.Touched.Count);
         Assert.True(rolled.Proof is { Proved: true, Acknowledged: > 0 }, $"{rolled.Proof}");
 
-        var reshaped = await DeployAsync(settings = settings.WithInfraOptions("dedicatedMasters=true"));
+        Lab.SetInfraOption("dedicatedMasters", "true");
+        var reshaped = await DeployAsync();
         Assert.Equal(6, reshaped.After!.Infra.Slots.Count);
         Assert.True(reshaped.Proof is { Proved: true, Acknowledged: > 0 }, $"{reshaped.Proof}");
 
+        var settings = Lab.LastResults.Settings!;
         var restored = await RunWithTunnelKillsAsync(settings, async (context, progress) =>
         {
             var cluster = await context.ReadClusterAsync(default);
-            await new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster);
+            await new Snapshot(context, cluster).RunAsync(Lab.SilentProgress, default);
             await ConnectAsync(context, cluster);
             var request = RestoreRequest.Read(null, "books", null, "restored-", null);
-            return await RestoreDataCommand.For(request).RunOnAsync(context, cluster, progress);
+            return await new RestoreData(context, cluster, request, say: _ => { }).RunAsync(progress, default);
         });
         Assert.EndsWith("1 index with the original's checksum", restored.Summary);
 
@@ -65,8 +65,7 @@ public sealed class TunnelScenarioTests : LabScenario
     {
         using var disconnect = new CancellationTokenSource();
         var (port, portOpened) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var connected = new ConnectCommand($"{port}", null).RunOnAsync(
-            context, cluster, onMessage: _ => portOpened.TrySetResult(), cancellation: disconnect.Token);
+        var connected = new Connect(context, cluster, $"{port}", null, say: _ => portOpened.TrySetResult()).RunAsync(disconnect.Token);
         await await Task.WhenAny(portOpened.Task, connected);
         using var client = new System.Net.Sockets.TcpClient("127.0.0.1", port);
         await using var tls = new System.Net.Security.SslStream(client.GetStream());
@@ -108,22 +107,24 @@ public sealed class TunnelScenarioTests : LabScenario
         })).Credentials;
     }
 
-    private async Task<RolledCluster> DeployAsync(QuorumSettings settings)
+    private async Task<RolledCluster> DeployAsync()
     {
+        await Lab.MustAsync("PushToEcr ProvisionInfra --cluster-access ssm");
+        var settings = Lab.LastResults.Settings!;
+        var pushed = Lab.LastResults.Pushed!;
+        var infra = Lab.LastResults.Infra!.Cluster.Infra;
         using var administrator = new StageContext(settings, Lab.Clock);
-        var built = (await new BuildImageCommand().RunOnAsync(administrator)).Value;
-        var pushed = (await new PushToEcrCommand().RunOnAsync(administrator, built)).Value;
-        var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
         _role ??= await AssumeDeployRoleAsync(administrator);
         return await RunWithTunnelKillsAsync(settings, async (context, progress) =>
         {
-            var rolled = (await new RollServiceCommand().RunOnAsync(context, new(context, infra), pushed, progress)).Value;
-            await CommandCalls.SmokeAsync(context, rolled.After!, pushed);
+            var rolled = (await new RollService(context, new(context, infra), pushed).RunAsync(progress, default)).Value;
+            await new SmokeTestCluster(context, rolled.After!, pushed.Digest).RunAsync(Lab.SilentProgress, default);
             return rolled;
         });
     }
 
     /// <summary>Kills the run's plugin processes twice: at the first step, and when the first node stops during the write proof.</summary>
+    /// <remarks>Only the run's context knows these processes, so the commands are called as a team's program calls them.</remarks>
     private async Task<T> RunWithTunnelKillsAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
     {
         using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = _role }, Say = Assert.Fail };

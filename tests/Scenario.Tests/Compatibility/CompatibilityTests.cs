@@ -92,7 +92,7 @@ public sealed class CompatibilityTests : LabScenario
 
         var rolled = await pipeline.RunAsync(NoProgress, default);
 
-        Assert.Equal(CommandCalls.StagesOfDeploy(lab.Settings).Select(stage => stage.Name), stages);
+        Assert.Equal(["LocalUp", "BuildImage", "PushToEcr", "ProvisionInfra", "RollService", "SmokeTestCluster"], stages);
         Assert.Equal(3, rolled.After!.Infra.Slots.Count);
         return (await new LocalUp(lab.Settings, lab.Clock).RunAsync(NoProgress, default)).Value;
     }

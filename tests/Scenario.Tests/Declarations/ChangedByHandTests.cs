@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Smoke;
 
 namespace Quorum.Scenarios.Declarations;
 
@@ -75,8 +73,7 @@ public sealed class ChangedByHandTests : LabScenario
 
         Assert.Contains($"leave setting search.max_buckets: {overrideWarning}", await Cluster.PlanAsync());
         Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(overrideWarning));
-        var smoke = await Lab.OnClusterAsync((context, _) =>
-            new SingleRun(context).RunAsync(new SmokeCommand(context.Settings.Root, null, WriteProbe: false), default));
+        var smoke = await Lab.OutcomeOfAsync("Smoke --write-probe false");
         Assert.Contains(smoke.Facts, IsWarningOf(overrideWarning));
 
         await Cluster.PutOrDeleteAsync("/_cluster/settings", """{"transient":{"search.max_buckets":null}}""");

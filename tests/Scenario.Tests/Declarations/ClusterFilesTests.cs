@@ -1,8 +1,6 @@
 using Quorum.Declarations;
 using Quorum.Declarations.Deploying;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Logins;
 using Quorum.Pipeline;
 
 namespace Quorum.Scenarios.Declarations;
@@ -55,7 +53,7 @@ public sealed class ClusterFilesTests : LabScenario
         },
         ["small/ssm-size"] = Refused("table.json line 1: the .* too large to send: its size .* is .* can carry at most 48 KiB") with
         {
-            Options = ["--cluster-access", "ssm"],
+            Access = "ssm",
         },
         ["small/no-replicas"] = Applies("warning: .*l.json line 1: this template's indices get no replica"),
         ["small/passes-plan"] = Refused(
@@ -90,7 +88,7 @@ public sealed class ClusterFilesTests : LabScenario
         ("has no value", "d3af10f d640a89 d640e4f d7456ef d863253 db638e1 db7a9f6 de317a8 df4dc12"),
     ];
 
-    public static IEnumerable<TheoryDataRow<string>> Names => Cases.Select(each => each.Value.Options.Contains("ssm")
+    public static IEnumerable<TheoryDataRow<string>> Names => Cases.Select(each => each.Value.Access == "ssm"
         ? new TheoryDataRow<string>(each.Key).WithTrait(NeedsProcessAttribute.Trait, "the bastion's shell").WithTrait(Tier.Name, Tier.Ci)
         : new TheoryDataRow<string>(each.Key).WithTrait(Tier.Name, Tier.EveryCommit));
 
@@ -105,8 +103,8 @@ public sealed class ClusterFilesTests : LabScenario
         LoadCase(name, expected.ExtraFiles);
 
         var output = expected.IsRefused
-            ? (await Assert.ThrowsAsync<StageException>(() => PlanAsync(expected.Options))).Message
-            : await PlanAsync(expected.Options);
+            ? (await Assert.ThrowsAsync<StageException>(() => PlanAsync(expected.Access))).Message
+            : await PlanAsync(expected.Access);
 
         Assert.All(expected.ExpectedPatterns, pattern => Assert.Matches(pattern, output));
         if (expected.IsRefused) return;
@@ -146,15 +144,14 @@ public sealed class ClusterFilesTests : LabScenario
         Assert.Equal(StageResult.Unchanged, (await ApplyAsync()).Result);
 
         LoadCase(null, ("users.yml", users));
-        Assert.StartsWith("enable user ann", await PlanAsync([]));
+        Assert.StartsWith("enable user ann", await PlanAsync());
         await ApplyAsync();
         Assert.Equal(login, await LoginAsync());
         Assert.True(await CanLogInAsync(login));
 
         LoadCase(null);
         await ApplyAsync();
-        var request = Applications.AccountRequest.Read(Applications.AccountKind.Reader, "ann", "remove");
-        await Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
+        await Lab.MustAsync("Reader --reader-name ann --login-action remove");
         Assert.Null(await LoginAsync());
 
         Task<string?> LoginAsync() =>
@@ -203,15 +200,14 @@ public sealed class ClusterFilesTests : LabScenario
         Assert.DoesNotContain((await ExportAsync()).Facts, fact => fact.Value.Contains("user eve", StringComparison.Ordinal));
 
         Assert.Empty(Directory.GetFiles(Lab.PathOf(ClusterFolder.Name), "users.*"));
-        var plan = (await PlanAsync([])).TrimEnd().Split('\n');
+        var plan = (await PlanAsync()).TrimEnd().Split('\n');
         var secondExport = await ExportAsync();
         foreach (var id in createdIds) (await http.DeleteAsync(id.Path)).EnsureSuccessStatusCode();
         Assert.All(plan, line => Assert.StartsWith("adopt ", line));
         // Export omits the seven rally pipelines, because they are marked as managed by Fleet.
         Assert.Equal((createdIds.Count - 7, StageResult.Unchanged), (plan.Length, secondExport.Result));
 
-        Task<StageOutcome> ExportAsync() =>
-            Lab.OnClusterAsync((context, _) => new SingleRun(context).RunAsync(new ExportCommand(), default));
+        Task<StageOutcome> ExportAsync() => Lab.OutcomeOfAsync("Export");
     }
 
     [Fact]
@@ -285,8 +281,8 @@ public sealed class ClusterFilesTests : LabScenario
         foreach (var (path, text) in extraFiles) Lab.Copy.Write($"cluster/{path}", text);
     }
 
-    private async Task<string> PlanAsync(string[] options) => (await Lab.OnClusterAsync(
-        (context, cluster) => new ClusterDeclarations(context).PlanAsync(cluster, default), Lab.SettingsFor(options))).Text;
+    private async Task<string> PlanAsync(string access = "direct") => (await Lab.OnClusterAsync(
+        (context, cluster) => new ClusterDeclarations(context).PlanAsync(cluster, default), Lab.Settings with { Access = access })).Text;
 
     private Task<StageOutcome> ApplyAsync() => Lab.OnClusterAsync((context, cluster) =>
         new ClusterDeclarations(context).ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.SilentProgress, default));
@@ -310,8 +306,8 @@ public sealed class ClusterFilesTests : LabScenario
         /// <summary>Additional files that the case depends on.</summary>
         public (string Path, string Text)[] ExtraFiles { get; init; } = [];
 
-        /// <summary>Command-line options for the plan.</summary>
-        public string[] Options { get; init; } = [];
+        /// <summary>How the plan reaches the cluster.</summary>
+        public string Access { get; init; } = "direct";
 
         /// <summary>A path to GET after the case is applied, and a pattern that the response must match.</summary>
         public (string Path, string Pattern)? ExpectedStored { get; init; }

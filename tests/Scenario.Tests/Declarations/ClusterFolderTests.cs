@@ -2,13 +2,11 @@ using System.Net;
 using System.Text.Json;
 using Quorum.Aws;
 using Quorum.Declarations.Deploying;
-using Quorum.Deploy;
 using Quorum.Deploy.Planning;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Scenarios.EndToEnd;
 using Quorum.Secrets;
-using Quorum.Smoke;
 
 namespace Quorum.Scenarios.Declarations;
 
@@ -79,8 +77,8 @@ public sealed class ClusterFolderTests : LabScenario
         await DeployAsync();
         foreach (var each in Files) Assert.Contains(each.ExpectedText, await GetAsync(each.Request));
 
-        var (secondOutcomes, _) = await Lab.DeployAsync();
-        Assert.All(secondOutcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+        var second = await Lab.MustDeployAsync();
+        Assert.All(second.Outcomes, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
     }
 
     internal static void WriteFolder(Lab lab)
@@ -92,12 +90,14 @@ public sealed class ClusterFolderTests : LabScenario
     {
         Write(EventsFile, "{}");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(context));
-        Assert.StartsWith($"{EventsFile} line 1: index template events has no index_patterns", refused.Message);
+        var failure = await Lab.FailureOfAsync("Deploy");
+        Assert.Equal("BuildImage", failure.Stage);
+        Assert.StartsWith($"{EventsFile} line 1: index template events has no index_patterns", failure.Summary);
 
         Write(EventsFile, """{"index_patterns": "events"}""");
         Write("cluster/slm/noon.yml", "{name: noon, schedule: '0 0 12 * * ?', repository: other}");
-        refused = await Assert.ThrowsAsync<StageException>(() => new ClusterDeclarations(context).PlanAsync(null, default, isNew: true));
+        var refused = await Assert.ThrowsAsync<StageException>(
+            () => new ClusterDeclarations(context).PlanAsync(null, default, isNew: true));
         Assert.Contains("there is no repository other", refused.Message);
     }
 
@@ -140,14 +140,14 @@ public sealed class ClusterFolderTests : LabScenario
         Write(EventsFile, _page.Files[EventsFile].Replace("keyword", "nothing"));
         Write("cluster/settings.json", """{"search.max_buckets": 1, "cluster.max_shards_per_node": 900}""");
         var before = await GetAsync("/_cluster/settings");
-        var earlyRefusal = await Assert.ThrowsAsync<StageException>(DeployAsync);
-        Assert.Matches($@"^{EventsFile} line 1: Elasticsearch refuses .* type \[nothing\]", earlyRefusal.Message);
+        var earlyRefusal = await Lab.FailureOfAsync("Deploy");
+        Assert.Matches($@"^{EventsFile} line 1: Elasticsearch refuses .* type \[nothing\]", earlyRefusal.Summary);
 
         // A new plugin might provide the field type, so the template can only be refused after the roll.
         Write("images/elasticsearch/plugins.txt", "mapper-size\n");
-        var refused = await Assert.ThrowsAsync<AfterRollException>(DeployAsync);
+        var refused = await Lab.FailureOfAsync("Deploy");
         Assert.Matches(
-            $@"^The roll is done, .*\s+{EventsFile} line 1: Elasticsearch refuses .* type \[nothing\]", refused.Message);
+            $@"^The roll is done, .*\s+{EventsFile} line 1: Elasticsearch refuses .* type \[nothing\]", refused.Summary);
         Assert.Equal(before, await GetAsync("/_cluster/settings"));
         foreach (var (path, text) in _page.Files) Write(path, text);
     }
@@ -182,7 +182,7 @@ public sealed class ClusterFolderTests : LabScenario
         var offlinePlan = await Lab.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
         Assert.Equal(("create role intern\ncreate user bob\n", true), (offlinePlan.Declared, offlinePlan.Changes));
-        Assert.Contains("secrets/bob. That parameter is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
+        Assert.Contains("secrets/bob. That parameter is missing", (await Lab.FailureOfAsync("Deploy")).Summary);
 
         using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var store = new SecretStore(aws.Ssm, new Redaction());
@@ -224,7 +224,7 @@ public sealed class ClusterFolderTests : LabScenario
 
     private void Write(string path, string text) => Lab.Copy.Write(path, text);
 
-    private async Task<StageOutcome> DeployAsync() => (await Lab.DeployAsync()).Outcomes["RollService"];
+    private async Task<StageOutcome> DeployAsync() => (await Lab.MustDeployAsync())["RollService"];
 
     private Task<DeploymentPlan> PlanAsync() =>
         Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default));

@@ -2,17 +2,10 @@ using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.ApiModels;
 using Quorum.Aws;
-using Quorum.Deploy;
-using Quorum.Destroying;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.LocalCloud.Iam;
 using Quorum.Pipeline;
-using Quorum.Roll;
-using Quorum.Rotation;
-using Quorum.Settings;
-using Quorum.Snapshots;
-using Quorum.Verification;
 
 namespace Quorum.Scenarios.Deploy;
 
@@ -218,17 +211,15 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             Policies = await Policies.MakeAsync(Policies.Config);
             await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
             using var requests = new SentRequests(lab.Settings.LocalEndpoint);
-            var ssm = lab.Settings with { Access = "ssm" };
-            var (first, _) = await lab.DeployAsync(ssm);
+            string[] ssm = ["--cluster-access", "ssm"];
+            var first = await lab.MustDeployAsync(ssm);
             lab.ConfigureRecovery("60mb");
-            var (second, rolled) = await lab.DeployAsync(ssm);
-            await lab.RollbackAsync();
-            await lab.SmokeAsync(ssm);
-            await lab.OnClusterAsync(
-                (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
-            await lab.OnClusterAsync(
-                (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
-            await lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
+            var second = await lab.MustDeployAsync(ssm);
+            await lab.MustAsync("Rollback");
+            await lab.MustAsync(["Smoke", .. ssm]);
+            await lab.MustAsync("Snapshot");
+            await lab.MustAsync("Verify");
+            await lab.MustAsync("RotateSecrets");
             await RefreshAsync(lab);
             await lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
             Calls = await RecordedAsync(lab);
@@ -236,12 +227,12 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             {
                 var sent = await aws.Ssm.ListCommandInvocationsAsync(new ListCommandInvocationsRequest());
                 string[] comments = [.. sent.CommandInvocations.Select(command => command.Comment)];
-                ThroughTheBastion = (first["RollService"], second["RollService"], rolled, comments);
+                ThroughTheBastion = (first["RollService"], second["RollService"], second.Rolled!, comments);
             }
 
             using (var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client())
                 await http.DeleteAsync(new Uri($"{lab.Settings.LocalEndpoint}/_quorum/calls"));
-            await lab.SmokeAsync(ssm with { WriteProbe = false });
+            await lab.MustAsync(["Smoke", "--write-probe", "false", .. ssm]);
             SmokeCalls = await RecordedAsync(lab);
 
             await RareCallsAsync(lab);
@@ -263,18 +254,18 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             // The correction ends the rollback that is in effect.
             lab.ConfigureRecovery("41mb");
             lab.BreakConfiguration();
-            await Assert.ThrowsAsync<Quorum.Roll.RollEndedException>(() => lab.DeployAsync());
+            await lab.FailureOfAsync("Deploy");
+            Assert.Equal("rolled back", lab.LastRoll.Report!.Outcome);
             await new EcsClusterReader(context.Aws.Ecs, "quorum-test").NewestRevisionsAsync("quorum-test-es-a1", 2, default);
             await lab.DisconnectAgentAsync("es-b1");
-            await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);
+            await lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
         }
 
         private static async Task RefreshAsync(Lab lab)
         {
-            var settings = lab.Settings.WithInfraOptions("amiId=ami-0fedcba9876543210");
-            using var context = new StageContext(settings, lab.Clock);
-            var infra = await new ProvisionInfraCommand().RunOnAsync(context);
-            await new RefreshInstancesCommand().RollOnAsync(context, infra.Value.Cluster);
+            const string newAmi = "--infra-options amiId=ami-0fedcba9876543210";
+            await lab.MustAsync($"ProvisionInfra {newAmi}");
+            await lab.MustAsync($"RefreshInstances {newAmi}");
         }
 
         // What roles called is their own affair: the execution role's in the preflight.

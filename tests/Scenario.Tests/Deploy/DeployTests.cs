@@ -1,13 +1,11 @@
 using System.Net.Http.Json;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
-using Quorum.Deploy;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Pipeline;
+using Quorum.Registry;
 using Quorum.Roll;
-using Quorum.Rollout;
-using Quorum.Scenarios.Roll;
 
 namespace Quorum.Scenarios.Deploy;
 
@@ -20,7 +18,7 @@ public sealed class DeployTests : LabScenario
     [FromNothing(slotsPerZone: 2)]
     public async Task Deploy_FromNothingThenAgainThenChanged_RollsZoneByZoneAndLosesNothing()
     {
-        var (first, _) = await Lab.DeployAsync();
+        var first = await Lab.MustDeployAsync();
         Assert.All(
             ["LocalUp", "BuildImage", "PushToEcr", "ProvisionInfra", "RollService"],
             stage => Assert.Equal(StageResult.Changed, first[stage].Result));
@@ -29,25 +27,25 @@ public sealed class DeployTests : LabScenario
         Assert.Equal(6, tasks.Count);
 
         using var sent = new SentRequests(Lab.Settings.LocalEndpoint);
-        var (again, _) = await Lab.DeployAsync();
+        var again = await Lab.MustDeployAsync();
         // Once for all stages, and once more to see that it is still active.
         Assert.Equal(2 * tasks.Count, sent.All.Count(call => call.Operation == "DescribeTaskDefinition"));
-        Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+        Assert.All(again.Outcomes, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Equal(
             "passed: execution-role, image, secrets, log-stream; not checked: kms-key, bastion", Fact(again["RollService"], Conditions));
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         await Lab.CreateIndexAsync("kept", shards: 3);
         Lab.ConfigureRecovery("80mb");
-        var (changed, rolled) = await Lab.DeployAsync();
+        var changed = await Lab.MustDeployAsync();
         Assert.Equal(StageResult.Changed, changed["RollService"].Result);
         Assert.NotEqual(Fact(first["PushToEcr"], "digest"), Fact(changed["PushToEcr"], "digest"));
-        Assert.All(rolled.Report!.Sets, set => Assert.Single(set.Select(slot => slot[3]).Distinct()));
+        Assert.All(changed.Roll!.Sets, set => Assert.Single(set.Select(slot => slot[3]).Distinct()));
         Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
         var ended = (await Lab.StoppedTasksAsync()).ToLookup(task => task.Group == "family:quorum-test-pull");
         Assert.Equal(6, ended[true].Select(task => task.ContainerInstanceArn).Distinct().Count());
         Assert.True(ended[true].Max(pull => pull.StoppedAt) <= ended[false].Min(slot => slot.StoppingAt), "a slot stopped before them");
-        var proof = rolled.Proof;
+        var proof = changed.Proof;
         Assert.NotNull(proof);
         Assert.True(proof.Proved, proof.ToString());
         Assert.Empty(proof.Red);
@@ -58,24 +56,24 @@ public sealed class DeployTests : LabScenario
     public async Task Deploy_ConfigurationThatCannotStart_RollsBackOnlyTheTouchedSlotAndTheNextOneGoesOn()
     {
         var page = new Page("docs/runbooks/slot-will-not-start.md");
-        var settings = Lab.SettingsFor(page.Take("./build.sh Deploy --profile prod"));
+        var deploy = page.Take("./build.sh Deploy --profile prod");
         var before = await Lab.TasksAsync();
         var good = Lab.BreakConfiguration();
 
-        var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(settings));
+        var ended = await Lab.FailureOfAsync(deploy);
 
-        Assert.Equal("rolled back", ended.Report.Outcome);
-        Assert.Contains("no.such.setting", ended.Message);
+        Assert.Equal("rolled back", Lab.LastRoll.Report!.Outcome);
+        Assert.Contains("no.such.setting", ended.Summary);
         Assert.All(await Lab.StoppedTasksAsync(), task => Assert.DoesNotContain("no.such.setting", $"{task.Containers[0].Reason}"));
         var after = await Lab.TasksAsync();
-        var touched = Assert.Single(ended.Report.Touched);
+        var touched = Assert.Single(Lab.LastRoll.Report.Touched);
         Assert.Equal(before.Where(task => !task.Contains($":{touched} ")), after.Where(task => !task.Contains($":{touched} ")));
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(after));
 
         File.WriteAllText(Lab.ConfigPath, good);
         Lab.ConfigureRecovery("51mb");
-        var (_, rolled) = await Lab.DeployAsync(settings);
-        Assert.Equal(3, rolled.Report!.Touched.Count);
+        await Lab.MustAsync(deploy);
+        Assert.Equal(3, Lab.LastRoll.Report!.Touched.Count);
         Assert.Empty(page.NotRun);
     }
 
@@ -86,14 +84,14 @@ public sealed class DeployTests : LabScenario
         var good = File.ReadAllText(Lab.ConfigPath);
         var before = await DigestAsync();
         Lab.ConfigureRecovery("52mb");
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         Assert.NotEqual(before, await DigestAsync());
 
         var dryRun = await Lab.MustAsync(page.Take("./build.sh Rollback --dry-run --profile prod"));
         var history = await Lab.MustAsync(page.Take("./build.sh History --profile prod"));
         Assert.All([dryRun, history], run => Assert.Contains("indices.recovery.max_bytes_per_sec (added)", run.Output));
 
-        await Lab.RollbackAsync(Lab.SettingsFor(page.Take("./build.sh Rollback --profile prod")));
+        await Lab.MustAsync(page.Take("./build.sh Rollback --profile prod"));
 
         Assert.Equal(before, await DigestAsync());
         File.WriteAllText(Lab.ConfigPath, good);
@@ -112,11 +110,11 @@ public sealed class DeployTests : LabScenario
         var health = await new LocalCloudProcess(Lab.Settings, Lab.Clock).FindAsync(default);
         await ProcessRun.KillAsync(health!.Pid);
 
-        var (again, _) = await Lab.DeployAsync();
+        var again = await Lab.MustDeployAsync();
 
         Assert.Equal(StageResult.Changed, again["LocalUp"].Result);
         Assert.All(
-            again.Values.Where(outcome => outcome.Stage != "LocalUp"), outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+            again.Outcomes.Where(outcome => outcome.Stage != "LocalUp"), outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Equal(before, await Lab.TasksAsync());
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
     }
@@ -125,17 +123,16 @@ public sealed class DeployTests : LabScenario
     public async Task Deploy_OlderVersion_IsRefusedBeforeAnythingIsBuiltOrStopped()
     {
         var before = await Lab.TasksAsync();
-        var older = UpgradeTests.To(Lab, "8.16.4");
+        string[] older = ["--elasticsearch-version", "8.16.4"];
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync(older));
-        Assert.Contains("8.17.2 → 8.16.4", refused.Message);
-        Assert.DoesNotContain(Lab.ProgressMessages, line => line.StartsWith("tag", StringComparison.Ordinal));
+        var refused = await Lab.TryDeployAsync(older);
+        Assert.Contains("8.17.2 → 8.16.4", refused.Failure?.Summary);
+        Assert.DoesNotContain(PrintedProgress.In(refused.Output), step => step.Item.StartsWith("tag", StringComparison.Ordinal));
 
         // Allowed by name, the image is built and pushed; the roll still gives no data path to an older version.
-        var ended = await Assert.ThrowsAsync<RollEndedException>(
-            () => Lab.DeployAsync(older with { AllowVersions = ["downgrade"] }));
-        Assert.Empty(ended.Report.Touched);
-        Assert.Contains("8.16.4", ended.Message);
+        var ended = await Lab.FailureOfAsync(["Deploy", .. older, "--allow-versions", "downgrade"]);
+        Assert.Empty(Lab.LastRoll.Report!.Touched);
+        Assert.Contains("8.16.4", ended.Summary);
         Assert.Equal(before, await Lab.TasksAsync());
     }
 
@@ -143,50 +140,43 @@ public sealed class DeployTests : LabScenario
     [FromNothing]
     public async Task Deploy_AConditionDoesNotHold_IsRefusedBeforeAnythingIsChanged()
     {
-        var (first, _) = await Lab.DeployAsync();
+        var first = await Lab.MustDeployAsync();
         Assert.Equal("passed: account, not-root", Fact(first["ProvisionInfra"], Conditions));
         Assert.Equal("passed: account, not-root", Fact(first["PushToEcr"], Conditions));
         Assert.Equal(
             "passed: execution-role, image, log-stream; not checked: secrets, kms-key, bastion",
             Fact(first["RollService"], Conditions));
 
-        using (var context = new StageContext(Lab.Settings with { AccountId = "111111111111" }, Lab.Clock))
+        const string wrong = "A check stopped the run. Nothing was changed yet: account: "
+            + "the credentials belong to account 000000000000, but DeployAccount is 111111111111";
+        foreach (var stage in (string[])["PushToEcr", "ProvisionInfra"])
         {
-            const string wrong = "A check stopped the run. Nothing was changed yet: account: "
-                + "the credentials belong to account 000000000000, but DeployAccount is 111111111111";
-            var built = await new BuildImageCommand().RunOnAsync(context);
-            foreach (var stage in (Func<Task>[])
-                [
-                    () => new PushToEcrCommand().RunOnAsync(context, built.Value),
-                    () => new ProvisionInfraCommand().RunOnAsync(context),
-                ])
-                Assert.StartsWith(wrong, (await Assert.ThrowsAsync<StageException>(stage)).Message, StringComparison.Ordinal);
+            var refused = await Lab.FailureOfAsync($"{stage} --deploy-account 111111111111");
+            Assert.Equal(stage, refused.Stage);
+            Assert.StartsWith(wrong, refused.Summary, StringComparison.Ordinal);
         }
 
         var tasks = await Lab.TasksAsync();
         Lab.ConfigureRecovery("60mb");
-        using (var context = new StageContext(Lab.Settings, Lab.Clock))
-        {
-            var roll = await ReadyToRollAsync(context);
-            const string key = "/quorum/quorum-test/tls/1/es-a1/key";
-            using var aws = new AwsClients(Lab.Settings, Lab.Clock);
-            await aws.Ssm.DeleteParameterAsync(new DeleteParameterRequest { Name = key });
-            var secret = await Assert.ThrowsAsync<StageException>(() => roll());
-            Assert.Contains($"secrets: {key} (QUORUM_TLS_KEY of es-a1) does not exist", secret.Message, StringComparison.Ordinal);
-            Assert.Contains("--skip-rules secrets", secret.WayOut, StringComparison.Ordinal);
-            Assert.Equal(tasks, await Lab.TasksAsync());
-        }
+        await Lab.MustAsync("PushToEcr ProvisionInfra");
+        const string key = "/quorum/quorum-test/tls/1/es-a1/key";
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
+        await aws.Ssm.DeleteParameterAsync(new DeleteParameterRequest { Name = key });
+
+        var secret = await Lab.FailureOfAsync("RollService --skip ProvisionInfra");
+
+        Assert.Contains($"secrets: {key} (QUORUM_TLS_KEY of es-a1) does not exist", secret.Summary, StringComparison.Ordinal);
+        Assert.Contains(secret.Next, line => line.Contains("--skip-rules secrets", StringComparison.Ordinal));
+        Assert.Equal(tasks, await Lab.TasksAsync());
 
         // Left out by name it is not asked, and that is recorded; ProvisionInfra has made the key again meanwhile, so that the roll
         // succeeds.
-        using (var context = new StageContext(Lab.Settings with { SkipRules = ["secrets"] }, Lab.Clock))
-        {
-            var (outcome, _) = await (await ReadyToRollAsync(context))();
-            Assert.Equal(StageResult.Changed, outcome.Result);
-            Assert.Equal(
-                "passed: execution-role, image, log-stream; not checked: kms-key, bastion; skipped on request: secrets",
-                Fact(outcome, Conditions));
-        }
+        var outcome = await Lab.OutcomeOfAsync("RollService --skip-rules secrets");
+
+        Assert.Equal(StageResult.Changed, outcome.Result);
+        Assert.Equal(
+            "passed: execution-role, image, log-stream; not checked: kms-key, bastion; skipped on request: secrets",
+            Fact(outcome, Conditions));
     }
 
     [Fact]
@@ -194,9 +184,9 @@ public sealed class DeployTests : LabScenario
     {
         var before = await Lab.TasksAsync();
         // The check before the roll would find it out as well; an image can also be gone later, or for the instances alone.
+        var missing = new PushedImage($"127.0.0.1:{Lab.Settings.LocalPort}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}");
         var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.OnClusterAsync(
-            (context, cluster) => new RollServiceCommand().RunOnAsync(
-                context, cluster, new($"127.0.0.1:{Lab.Settings.LocalPort}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}")),
+            (context, cluster) => new RollService(context, cluster, missing).RunAsync(Lab.SilentProgress, default),
             Lab.Settings with { SkipRules = ["image"] }));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Verify", ended.WayOut, StringComparison.Ordinal);
@@ -231,9 +221,9 @@ public sealed class DeployTests : LabScenario
             // Or every later roll of this cluster would wait as well.
             await client.DeleteIndexAsync("in-the-way", default);
         }
-        var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
+        await Lab.MustAsync(deploy);
 
-        Assert.Equal("completed", rolled.Report!.Outcome);
+        Assert.Equal("completed", Lab.LastRoll.Report!.Outcome);
         var whole = await Lab.TasksAsync();
         Assert.Single(half.Intersect(whole));
         Assert.Empty(before.Intersect(whole));
@@ -243,22 +233,15 @@ public sealed class DeployTests : LabScenario
         {
             half = await Lab.TasksAsync();
             Assert.Equal(2, half.Intersect(before).Count());
-            var refused = await Assert.ThrowsAsync<RollLockedException>(() => Lab.DeployAsync());
-            Assert.Contains($"process {pid}", refused.Message, StringComparison.Ordinal);
-            Assert.Contains("is changing quorum-test", refused.Message, StringComparison.Ordinal);
+            var refused = await Lab.TryDeployAsync();
+            Assert.Contains("Deploy was blocked by another run", refused.Output, StringComparison.Ordinal);
+            Assert.Contains($"process {pid}", refused.Failure?.Summary, StringComparison.Ordinal);
+            Assert.Contains("is changing quorum-test", refused.Failure?.Summary, StringComparison.Ordinal);
             // It was refused only after it had applied its infrastructure, which ends with the word about security.
-            Assert.DoesNotContain(Lab.ProgressMessages, line => line.StartsWith("security", StringComparison.Ordinal));
+            Assert.DoesNotContain(PrintedProgress.In(refused.Output), step => step.Item.StartsWith("security", StringComparison.Ordinal));
             Assert.Equal(half, await Lab.TasksAsync());
             await ProcessRun.KillAsync(pid);
         }
-    }
-
-    private static async Task<Func<Task<StageRun<RolledCluster>>>> ReadyToRollAsync(StageContext context)
-    {
-        var built = await new BuildImageCommand().RunOnAsync(context);
-        var pushed = await new PushToEcrCommand().RunOnAsync(context, built.Value);
-        var infra = await new ProvisionInfraCommand().RunOnAsync(context);
-        return () => new RollServiceCommand().RunOnAsync(context, infra.Value.Cluster, pushed.Value);
     }
 
     private static string Fact(StageOutcome outcome, string name) => outcome.Facts.First(fact => fact.Key == name).Value;

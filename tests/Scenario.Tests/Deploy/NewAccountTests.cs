@@ -1,11 +1,8 @@
 using Amazon.ECS.Model;
 using Quorum.Aws;
-using Quorum.Deploy;
 using Quorum.Foundation;
 using Quorum.Kibana;
-using Quorum.Local;
 using Quorum.Pipeline;
-using Quorum.Roll;
 using Quorum.Settings;
 using Quorum.Smoke;
 using Task = System.Threading.Tasks.Task;
@@ -20,38 +17,36 @@ public sealed class NewAccountTests : LabScenario
 {
     private const string NoCapacity = "do not have sufficient m6i.large capacity";
 
-    private QuorumSettings SsmSettings => Lab.Settings with { Access = "ssm" };
-
     [Fact]
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task Deploy_WhenTheUsersCannotBeCreated_FailsAfterTheRoll()
     {
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         await Lab.SetZonesAvailableAsync(false, "abc");
         await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
 
         // A slot's instance now acts as the bastion, but has no permission to read the superuser's password.
-        var failure = await Assert.ThrowsAsync<AfterRollException>(() => Lab.DeployAsync(SsmSettings));
+        var failure = await Lab.FailureOfAsync("Deploy --cluster-access ssm");
 
-        Assert.StartsWith("The roll is done, but Quorum's users and roles could not be checked or updated.", failure.Message);
-        Assert.Contains("cannot read an SSM parameter", failure.Message);
+        Assert.StartsWith("The roll is done, but Quorum's users and roles could not be checked or updated.", failure.Summary);
+        Assert.Contains("cannot read an SSM parameter", failure.Summary);
     }
 
     [Fact]
     public async Task Deploy_KibanaWithoutATunnel_IsRefusedBeforeTheRoll()
     {
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(SsmSettings with { Kibana = true }));
+        var refused = await Lab.FailureOfAsync("Deploy --cluster-access ssm --kibana true");
 
         Assert.StartsWith(
-            "No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token", refused.Message);
-        Assert.Contains("1.2.764.0", refused.WayOut);
+            "No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token", refused.Summary);
+        Assert.Contains(refused.Next, line => line.Contains("1.2.764.0"));
         Assert.Empty(await Lab.TasksAsync());
     }
 
     [Fact]
     public async Task Kibana_ThatFailsAfterTheRoll_IsNotBlamedOnTheClusterFolder()
     {
-        var settings = await ProvisionAsync(Lab.Settings with { Kibana = true });
+        var settings = await ProvisionAsync("--kibana", "true");
         using var context = new StageContext(settings, Lab.Clock);
         var cluster = await context.ReadClusterAsync(default);
         var task = KibanaTask.Of("kibana", settings);
@@ -66,27 +61,21 @@ public sealed class NewAccountTests : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_WhenEc2RefusesTheInstances_ReportsAwssReason()
     {
-        var settings = await ProvisionAsync(Lab.Settings);
+        await Lab.MustAsync("ProvisionInfra");
         await Lab.SetZonesAvailableAsync(false, "abc");
         await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
-        using var context = new StageContext(settings, Lab.Clock);
-        var built = await new BuildImageCommand().RunOnAsync(context);
-        var pushed = await new PushToEcrCommand().RunOnAsync(context, built.Value);
-        var provisioned = await new ProvisionInfraCommand().RunOnAsync(context);
-        var cluster = provisioned.Value.Cluster;
-        var roll = new RollServiceCommand();
+        var run = await Lab.TryDeployAsync();
 
-        var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunOnAsync(context, cluster, pushed.Value));
-
-        Assert.Matches($"no instance for .*es-b1.*{NoCapacity}", halted.Message);
-        Assert.Contains(provisioned.Outcome.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(NoCapacity));
+        Assert.Equal("halted", run.Roll?.Outcome);
+        Assert.Matches($"no instance for .*es-b1.*{NoCapacity}", run.Failure?.Summary);
+        Assert.Contains(run["ProvisionInfra"].Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(NoCapacity));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Status_OfASlotWithoutAnInstance_ReportsAwssReason()
     {
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         var instances = await Lab.InstancesAsync("running");
         await Lab.SetZonesAvailableAsync(false, "c");
         await Lab.TerminateAsync(instances.Where(instance => instance.Placement.AvailabilityZone.EndsWith('c')));
@@ -101,7 +90,8 @@ public sealed class NewAccountTests : LabScenario
     [NeedsProcess("the tunnel")]
     public async Task Name_OfASlotThatHasNotRegistered_IsNotLookedUp()
     {
-        var settings = await ProvisionAsync(SsmSettings with { SessionPlugin = WriteFakeSessionPlugin() });
+        string[] options = ["--cluster-access", "ssm", "--session-plugin", WriteFakeSessionPlugin()];
+        var settings = await ProvisionAsync(options);
         using var requests = new SentRequests(settings.LocalEndpoint);
         using var context = new StageContext(settings, Lab.Clock);
         await DeregisterAsync(context, "es-a1");
@@ -114,7 +104,7 @@ public sealed class NewAccountTests : LabScenario
         var session = Assert.Single(requests.All, sent => sent.Operation == "StartSession");
         Assert.Equal("es-b1.quorum-test.internal", $"{session.Request["Parameters"]!["host"]![0]}");
 
-        await new ProvisionInfraCommand().RunOnAsync(context);
+        await ProvisionAsync(options);
         Assert.Equal(3, (await cluster.NodesAsync(default)).Count);
     }
 
@@ -129,12 +119,10 @@ public sealed class NewAccountTests : LabScenario
         await context.Aws.Ecs.DeregisterContainerInstanceAsync(request);
     }
 
-    private async Task<QuorumSettings> ProvisionAsync(QuorumSettings settings)
+    private async Task<QuorumSettings> ProvisionAsync(params string[] options)
     {
-        var up = await new LocalUpCommand().RunOnAsync(settings, Lab.Clock);
-        using var context = new StageContext(up.Value, Lab.Clock);
-        await new ProvisionInfraCommand().RunOnAsync(context);
-        return up.Value;
+        await Lab.MustAsync(["ProvisionInfra", .. options]);
+        return Lab.LastResults.Settings!;
     }
 
     private string WriteFakeSessionPlugin()

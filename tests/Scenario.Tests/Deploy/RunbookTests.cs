@@ -1,10 +1,7 @@
 using Amazon.ECS.Model;
 using Quorum.Aws;
-using Quorum.Deploy;
 using Quorum.Deploy.Planning;
 using Quorum.Foundation;
-using Quorum.Local;
-using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Scenarios.Outages;
@@ -82,9 +79,9 @@ public sealed class RunbookTests : LabScenario
 
         await Lab.InjectFaultAsync("es-c1", "heal");
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green && Lab.Slot(status, "es-c1").InCluster);
-        await Lab.SmokeAsync(Lab.SettingsFor(zoneLostPage.Take("./build.sh Smoke --profile prod")));
-        var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
-        Assert.Equal("completed", rolled.Report!.Outcome);
+        await Lab.MustAsync(zoneLostPage.Take("./build.sh Smoke --profile prod"));
+        await Lab.MustAsync(deploy);
+        Assert.Equal("completed", Lab.LastRoll.Report!.Outcome);
         Assert.Empty(zoneLostPage.NotRun.Concat(stuckRollPage.NotRun));
     }
 
@@ -128,29 +125,25 @@ public sealed class RunbookTests : LabScenario
         await Lab.UntilAsync(status => Lab.Slot(status, "es-a1").DiskUsedPercent > 90);
         await Lab.UntilAlarmAsync("es-a1/disk", "ALARM");
         Assert.Contains("es-a1 is over 80 % full: ./build.sh Docs disk-full", (await Lab.StatusAsync()).Alarms);
-        var diskFullError = await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync());
-        Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", diskFullError.Message, StringComparison.Ordinal);
+        var diskFullError = await Lab.FailureOfAsync("Smoke");
+        Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", diskFullError.Summary, StringComparison.Ordinal);
         Lab.Copy.Configure(("VolumeSize", "1000"));
-        var largerSettings = Lab.SettingsFor(page.Take("./build.sh Plan --profile prod"));
-        var plan = await Lab.OnClusterAsync(
-            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), largerSettings);
-        Assert.Contains("to change", plan.Infra, StringComparison.Ordinal);
+        var plan = await Lab.MustAsync(page.Take("./build.sh Plan --profile prod"));
+        Assert.Matches(@"[1-9]\d* to change", plan.Output);
         var tasks = await Lab.TasksAsync();
-        var provision = Lab.SettingsFor(page.Take("./build.sh ProvisionInfra --profile prod"));
-        using (var context = new StageContext(provision, Lab.Clock))
-            await new ProvisionInfraCommand().RunOnAsync(context);
+        await Lab.MustAsync(page.Take("./build.sh ProvisionInfra --profile prod"));
         // The runbook says that a volume cannot shrink.
         Lab.Copy.Configure(("VolumeSize", "100"));
-        var shrinkRefusal = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync());
-        Assert.Contains("es-a1 has 1000 GiB, but the settings specify 100 GiB", shrinkRefusal.Message, StringComparison.Ordinal);
+        var shrinkRefusal = await Lab.FailureOfAsync("Deploy");
+        Assert.Contains("es-a1 has 1000 GiB, but the settings specify 100 GiB", shrinkRefusal.Summary, StringComparison.Ordinal);
         var ec2Refusal = await Assert.ThrowsAnyAsync<StageException>(
             () => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.SilentProgress, default));
         Assert.Contains("New size cannot be smaller than existing size", ec2Refusal.Message, StringComparison.Ordinal);
-        await Lab.FollowAsync(shrinkRefusal, "ProvisionInfra");
+        await Lab.FollowAsync(await Lab.FailureOfAsync("ProvisionInfra"));
         Lab.Copy.Configure(("VolumeSize", "1000"));
         page.Take("./build.sh Status --profile prod");
         await Lab.UntilAsync(status => Lab.Slot(status, "es-a1").DiskUsedPercent < 20);
-        await Lab.SmokeAsync(Lab.SettingsFor(page.Take("./build.sh Smoke --profile prod")));
+        await Lab.MustAsync(page.Take("./build.sh Smoke --profile prod"));
         await Lab.UntilAlarmAsync("es-a1/disk", "OK");
         Assert.Equal(tasks, await Lab.TasksAsync());
         Assert.Empty(page.NotRun);
@@ -184,13 +177,13 @@ public sealed class RunbookTests : LabScenario
         page.Take("./build.sh StartSlots --profile prod");
         Assert.Contains($"started {slot}", (await Lab.MustAsync("StartSlots")).Output, StringComparison.Ordinal);
         await Lab.UntilAsync(seen => seen.Health == HealthStatus.Green);
-        var failed = await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync());
+        var failed = await Lab.FailureOfAsync("Smoke");
         Assert.Contains(
-            $"copies-in-two-zones: 1 of 1 shards would not survive the loss of a zone: {index}[0] has 1 started copy", failed.Message);
+            $"copies-in-two-zones: 1 of 1 shards would not survive the loss of a zone: {index}[0] has 1 started copy", failed.Summary);
         Assert.Contains("still here", (await client.GetDocumentAsync(index, "1", default)).Text, StringComparison.Ordinal);
 
         await client.DeleteIndexAsync(index, default);
-        await Lab.SmokeAsync();
+        await Lab.MustAsync("Smoke");
         await Lab.UntilAlarmAsync("red", "OK");
         Assert.Empty(page.NotRun);
     }
@@ -201,19 +194,17 @@ public sealed class RunbookTests : LabScenario
     public async Task LostState_OfTheEmbeddedAws_BeginsAnewByTheSameCommand()
     {
         var page = new Page(Folder + "lost-state.md");
-        var localUp = new LocalUpCommand();
-        await localUp.RunOnAsync(Lab.Settings);
+        await Lab.MustAsync("LocalUp");
         await ProcessRun.KillAsync(Lab.Copy.CloudPid!.Value);
 
         var folder = Path.Combine(Lab.Copy.LocalFolder, "state");
         Directory.CreateDirectory(folder); // No state has been saved yet, so the folder may not exist.
         File.WriteAllText(Path.Combine(folder, "journal"), "{");
-        var journalError = await Assert.ThrowsAsync<StageException>(() => localUp.RunOnAsync(Lab.Settings));
-        Assert.Contains("state/journal is damaged", journalError.Message, StringComparison.Ordinal);
-        await Lab.FollowAsync(journalError, "LocalUp");
+        var journalError = await Lab.FailureOfAsync("LocalUp");
+        Assert.Contains("state/journal is damaged", journalError.Summary, StringComparison.Ordinal);
+        await Lab.FollowAsync(journalError);
         Assert.NotEmpty(Directory.GetFiles(folder, "journal.damaged-*"));
-        page.Take("./build.sh LocalDown --forget");
-        await new LocalDownCommand(Forget: true).RunOnAsync(Lab.Settings, Lab.Clock);
+        await Lab.MustAsync(page.Take("./build.sh LocalDown --forget"));
         Assert.False(Directory.Exists(Lab.Copy.LocalFolder));
         Assert.Empty(page.NotRun);
     }

@@ -5,10 +5,8 @@ using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Local;
 using Quorum.Provisioning;
-using Quorum.Restore;
 using Quorum.Rollout;
 using Quorum.Scenarios.Certificates;
-using Quorum.Scenarios.Roll;
 using Quorum.Settings;
 
 namespace Quorum.Scenarios.Deploy;
@@ -29,17 +27,16 @@ public sealed class TakeOverTests : LabScenario
         Assert.SkipWhen(name.StartsWith("../", StringComparison.Ordinal) && !File.Exists(file), $"{name} is kept outside the repository");
         Unpack(file);
 
-        var settings = UpgradeTests.To(Lab, "8.19.26");
+        Lab.Set("ElasticsearchVersion", "8.19.26");
         var releasedGraph = ReadAppliedGraph(Lab);
 
-        await Lab.DeployAsync(settings);
+        await Lab.MustAsync("Deploy");
 
-        await AssertOnlyNeededChangesAsync(releasedGraph, ReadAppliedGraph(Lab), settings);
+        await AssertOnlyNeededChangesAsync(releasedGraph, ReadAppliedGraph(Lab), Lab.Settings);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
         Assert.Equal(20, await CountAsync(Lab));
         Assert.Contains("Book 7", (await (await Lab.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
-        await Lab.OnClusterAsync(
-            (context, cluster) => new RestoreDrillCommand(Index).RunOnAsync(context, cluster));
+        await Lab.MustAsync($"RestoreDrill --drill-index {Index}");
     }
 
     [Fact]
@@ -65,13 +62,13 @@ public sealed class TakeOverTests : LabScenario
         var original = Lab;
         await using var copy = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         await using var moved = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
-        await original.DeployAsync();
+        await original.MustAsync("Deploy");
         await original.CreateIndexAsync(Index);
         await WriteAsync(original, "1");
         var firstHealth = await HealthAsync(original);
 
         CopyFiles(original.Copy.LocalFolder, copy.Copy.LocalFolder);
-        var down = await new LocalDownCommand(Forget: false).RunOnAsync(LocalCloudProcess.Locate(copy.Settings));
+        var down = await copy.OutcomeOfAsync("LocalDown");
         Assert.Equal(StageResult.Unchanged, down.Result);
         await AssertDeployUnchangedAsync(copy);
         await WriteAsync(copy, "2");
@@ -132,7 +129,7 @@ public sealed class TakeOverTests : LabScenario
 
     private static async Task AssertDeployUnchangedAsync(Lab lab)
     {
-        var (outcomes, _) = await lab.DeployAsync();
+        var outcomes = await lab.MustDeployAsync();
         // PushToEcr is not checked: it attaches a new SBOM, because the SBOM contains the registry's port.
         Assert.All(["BuildImage", "ProvisionInfra", "RollService"], stage => Assert.Equal(StageResult.Unchanged, outcomes[stage].Result));
         Assert.Empty(outcomes["RollService"].Next);
@@ -185,8 +182,7 @@ public sealed class TakeOverTests : LabScenario
         copy.WaitForExit();
     }
 
-    private static async Task<StageOutcome> LocalUpAsync(Lab lab) =>
-        (await new LocalUpCommand().RunOnAsync(lab.Settings, lab.Clock)).Outcome;
+    private static Task<StageOutcome> LocalUpAsync(Lab lab) => lab.OutcomeOfAsync("LocalUp");
 
     private static async Task<LocalCloudHealth> HealthAsync(Lab lab) =>
         (await new LocalCloudProcess(lab.Settings, lab.Clock).FindAsync(default))!;

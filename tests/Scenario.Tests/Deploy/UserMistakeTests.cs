@@ -17,6 +17,7 @@ public sealed class UserMistakeTests : LabScenario
     private const int Documents = 20;
     private const string Index = "books", LeavingVolumes = "es-a2-data+es-b2-data+es-c2-data";
     private static readonly string[] ShrinkCommand = ["Deploy", "--slots-per-zone", "1"];
+    private static readonly string[] ShrinkAndDeleteCommand = [.. ShrinkCommand, "--allow", LeavingVolumes];
 
     internal static readonly EndToEndTest UserMistakes = EndToEndTest.Of<UserMistakeTests>(
         "slips", "--dry-run 1, node.roles without master, fewer slots with --allow: no document lost, a master throughout",
@@ -44,9 +45,7 @@ public sealed class UserMistakeTests : LabScenario
         var primary = (await client.ShardsAsync(default)).First(copy => copy.Index == Index);
         Assert.Matches(
             "cannot move to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
-        await ExpectRefusalAsync(
-            $"each shard of {Index} has 2 copies",
-            Lab.SettingsFor(ShrinkCommand).WithInfraOptions($"allow={LeavingVolumes}"));
+        await ExpectRefusalAsync($"each shard of {Index} has 2 copies", ShrinkAndDeleteCommand);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         // Users drained slots with such an allocation exclusion before Deploy could drain them.
@@ -74,8 +73,8 @@ public sealed class UserMistakeTests : LabScenario
     {
         var originalConfig = File.ReadAllText(Lab.ConfigPath);
         Lab.ConfigureRecovery("80mb");
-        var fewer = await Lab.PlanAsync(Lab.SettingsFor(ShrinkCommand));
-        var smallerVolumes = await Lab.PlanAsync(Lab.SettingsFor(["--volume-size", "50", "--slots-per-zone", "3"]));
+        var fewer = await Lab.PlanAsync(Lab.Settings with { SlotsPerZone = 1 });
+        var smallerVolumes = await Lab.PlanAsync(Lab.Settings with { VolumeSizeGiB = 50, SlotsPerZone = 3 });
         File.WriteAllText(Lab.ConfigPath, originalConfig);
 
         Assert.Multiple(
@@ -94,21 +93,21 @@ public sealed class UserMistakeTests : LabScenario
     {
         await Lab.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
         const string phrase = "each shard of wide has 4 copies";
-        var fewer = Lab.SettingsFor(ShrinkCommand).WithInfraOptions($"allow={LeavingVolumes}");
+        var fewer = (Lab.Settings with { SlotsPerZone = 1 }).WithInfraOptions($"allow={LeavingVolumes}");
         Assert.Contains(phrase, (await Lab.PlanAsync(fewer)).Refusal?.Message);
-        var refused = await ExpectRefusalAsync(phrase, fewer);
+        var refused = await ExpectRefusalAsync(phrase, ShrinkAndDeleteCommand);
         Assert.Empty((await Lab.StatusAsync()).Reshaping);
         await Lab.SendAsync(refused);
     }
 
     private async Task CheckRevertedDrainAsync(ElasticsearchClient client)
     {
-        await Lab.InterruptAsync(Lab.SettingsFor(ShrinkCommand).WithInfraOptions($"allow={LeavingVolumes}"), "drain es-a2");
+        await Lab.InterruptRollAsync(ShrinkAndDeleteCommand, "drain es-a2");
         Assert.Empty((await client.ShutdownsAsync(default))!);
         Assert.EndsWith(
             "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
             (await client.SettingsAsync(default)).Given(ElasticsearchClient.ExcludedNames));
-        var (outcomes, _) = await Lab.DeployAsync();
+        var outcomes = await Lab.MustDeployAsync();
         Assert.Equal("cleared the allocation or voting exclusions left by an interrupted deployment", outcomes["RollService"].Summary);
     }
 
@@ -120,13 +119,13 @@ public sealed class UserMistakeTests : LabScenario
         var dryRun = await Lab.RunAsync(["Deploy"], new() { Variables = { ["DRY_RUN"] = "1" } });
         Assert.Contains("would build", dryRun.Output, StringComparison.Ordinal);
         File.WriteAllText(Lab.ConfigPath, $"{originalConfig}\nnode.roles: [ data_hot, data_content ]\n");
-        await ExpectRefusalAsync("node.roles", Lab.Settings);
+        await ExpectRefusalAsync("node.roles", ["Deploy"]);
         File.WriteAllText(Lab.ConfigPath, originalConfig);
     }
 
     private async Task CheckMasterLossIsRefusedAsync()
     {
-        await ExpectRefusalAsync("1 of 3 votes", Lab.Settings.WithInfraOptions("zoneLetters=a,d,e"));
+        await ExpectRefusalAsync("1 of 3 votes", ["Deploy", "--infra-options", "zoneLetters=a,d,e"]);
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var replaced = await Assert.ThrowsAsync<StageException>(
             () => new SlotGuard(context).RequireAsync([VolumeReplacement("es-a1"), VolumeReplacement("es-b1")], default));
@@ -136,10 +135,10 @@ public sealed class UserMistakeTests : LabScenario
         static PlannedStep VolumeReplacement(string slot) => new($"urn::{slot}-data", "aws:ebs/volume:Volume", OperationType.Replace);
     }
 
-    private async Task<StageException> ExpectRefusalAsync(string phrase, QuorumSettings settings)
+    private async Task<StageOutcome> ExpectRefusalAsync(string phrase, string[] command)
     {
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(settings));
-        Assert.Contains(phrase, refused.Message, StringComparison.Ordinal);
+        var refused = await Lab.FailureOfAsync(command);
+        Assert.Contains(phrase, refused.Summary, StringComparison.Ordinal);
         return refused;
     }
 

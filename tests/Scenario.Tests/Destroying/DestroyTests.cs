@@ -1,10 +1,7 @@
 using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
-using Quorum.Deploy;
-using Quorum.Destroying;
 using Quorum.Foundation;
-using Quorum.Local;
 using Quorum.Pipeline;
 
 namespace Quorum.Scenarios.Destroying;
@@ -28,11 +25,11 @@ public sealed class DestroyTests : LabScenario
         var statusError = await Assert.ThrowsAsync<StageException>(Lab.StatusAsync);
         Assert.Matches("was destroyed. Destroy kept .* still cost money in a real AWS account: .*es-a1-data", statusError.Message);
 
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
 
         await DestroyAsync(Volumes);
-        var (redeployOutcomes, _) = await Lab.DeployAsync();
+        var redeployOutcomes = await Lab.MustDeployAsync();
         Assert.Equal(StageResult.Changed, redeployOutcomes["RollService"].Result);
         Assert.Equal(0, await Lab.StartedCopiesAsync("kept"));
     }
@@ -41,12 +38,9 @@ public sealed class DestroyTests : LabScenario
     [FromNothing]
     public async Task Destroy_WithFewerSlotsAndSmallerVolumesThanDeployed_KeepsEveryVolume()
     {
-        await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
-        using (var largerContext = new StageContext(Lab.Settings with { SlotsPerZone = 2, VolumeSizeGiB = 200 }, Lab.Clock))
-            await new ProvisionInfraCommand().RunOnAsync(largerContext);
+        await Lab.MustAsync("ProvisionInfra --slots-per-zone 2 --volume-size 200");
 
-        await Lab.OnClusterAsync(
-            (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
+        await DestroyAsync();
 
         Assert.Equal(6, Directory.GetDirectories(Path.Combine(Lab.Copy.LocalFolder, "volumes")).Length);
     }
@@ -57,20 +51,19 @@ public sealed class DestroyTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Instances_WithSilentAgents_AreDeregisteredByProvisionInfraWhenDeadAndByDestroyAnyway()
     {
-        await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
+        await Lab.MustAsync("ProvisionInfra");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await new ProvisionInfraCommand().RunOnAsync(context);
         var dead = (await Lab.InstancesAsync("running")).Single(instance => instance.Tags.Value("quorum:slot") == "es-a1");
         await Lab.DisconnectAgentAsync("es-a1");
         await Lab.DisconnectAgentAsync("es-b1");
         await Lab.TerminateAsync([dead]);
 
-        var (outcome, _) = await new ProvisionInfraCommand().RunOnAsync(context);
+        var outcome = await Lab.OutcomeOfAsync("ProvisionInfra");
 
         Assert.EndsWith($"; deregistered the terminated instance {dead.InstanceId} of es-a1", outcome.Summary, StringComparison.Ordinal);
         var registered = await context.EcsCluster.InstancesAsync(default);
         Assert.Equal(["es-a1", "es-b1", "es-c1"], registered.Select(EcsClusterReader.SlotOf).Order(StringComparer.Ordinal));
-        await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);
+        await DestroyAsync();
         Assert.Empty(await Lab.InstancesAsync("running"));
     }
 
@@ -92,9 +85,9 @@ public sealed class DestroyTests : LabScenario
         Assert.Null(await nextRun.Store.ReadBootstrappedAsync(Lab.Cancellation));
     }
 
-    private async Task<StageOutcome> DestroyAsync(params string[] volumesToDelete)
+    private Task<StageOutcome> DestroyAsync(params string[] volumesToDelete)
     {
-        using var context = new StageContext(Lab.Settings, Lab.Clock);
-        return await new DestroyCommand(string.Join('+', volumesToDelete), Confirm: context.Settings.ClusterName).RunOnAsync(context);
+        string[] deleteData = volumesToDelete is [] ? [] : ["--delete-data", string.Join('+', volumesToDelete)];
+        return Lab.OutcomeOfAsync(["Destroy", "--confirm", Lab.ClusterName, .. deleteData]);
     }
 }

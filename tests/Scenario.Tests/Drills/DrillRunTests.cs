@@ -1,8 +1,6 @@
 using Quorum.Drills;
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Restore;
-using Quorum.Snapshots;
 
 namespace Quorum.Scenarios.Drills;
 
@@ -16,13 +14,13 @@ public sealed class DrillRunTests : LabScenario
     public async Task Drill_TakesSomethingAway_NothingIsLostAndAllComeBack(string kind)
     {
         var before = await Lab.TasksAsync();
-        var (outcome, result) = await Lab.OnClusterAsync(
-            (context, cluster) => new DrillCommand(kind, null, WriteProbe: true).RunOnAsync(context, cluster));
+        var outcome = await Lab.OutcomeOfAsync($"Drill --drill-kind {kind}");
+        var result = Lab.LastResults.Of<DrillResult>()!;
         Assert.True(result.Proof.Proved, outcome.Summary);
         Assert.Contains("restarted", result.Noticed);
         Assert.True(result.Proof.MostZonesDown <= 1, outcome.Summary);
         // A slot had two instances then, the terminated one and the new one, and no command found its way any more.
-        var (again, _) = await Lab.DeployAsync();
+        var again = await Lab.MustDeployAsync();
         Assert.Equal(StageResult.Unchanged, again["RollService"].Result);
         var struck = before.Where(task => task.Contains($"service:{result.Slots[0]} ", StringComparison.Ordinal));
         Assert.Empty(struck.Intersect(await Lab.TasksAsync()));
@@ -35,11 +33,10 @@ public sealed class DrillRunTests : LabScenario
         var client = await Lab.ClientAsync();
         await client.CreateIndexAsync("solo", shards: 3, replicas: 0, default);
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.OnClusterAsync(
-            (context, cluster) => new DrillCommand("node", "es-b1", WriteProbe: true).RunOnAsync(context, cluster)));
+        var refused = await Lab.FailureOfAsync("Drill --drill-kind node --drill-slot es-b1");
 
-        Assert.Contains("[solo]", refused.Message);
-        Assert.Contains("no replica", refused.Message);
+        Assert.Contains("[solo]", refused.Summary);
+        Assert.Contains("no replica", refused.Summary);
         Assert.Equal(before, await Lab.TasksAsync());
         await client.DeleteIndexAsync("solo", default);
     }
@@ -57,9 +54,9 @@ public sealed class DrillRunTests : LabScenario
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task RestoreDrill_ByEitherWay_BringsTheIndexBackWithTheSameChecksum()
     {
-        var ways = new[] { "direct", "ssm" }.Select(access => Lab.Settings with { Access = access }).ToList();
+        string[] ways = ["--cluster-access direct", "--cluster-access ssm"];
         foreach (var way in ways)
-            Assert.Equal((StageResult.Unchanged, "nothing to restore: no index has documents yet"), Told(await RestoreAsync(null, way)));
+            Assert.Equal((StageResult.Unchanged, "nothing to restore: no index has documents yet"), Told(await RestoreAsync(way)));
         var admin = await Lab.ClientAsync();
         await Lab.CreateIndexAsync("books");
         for (var number = 1; number <= 3; number++)
@@ -67,11 +64,10 @@ public sealed class DrillRunTests : LabScenario
 
         foreach (var way in ways)
         {
-            var taken = await Lab.OnClusterAsync(
-                (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster), way);
+            var taken = await Lab.OutcomeOfAsync($"Snapshot {way}");
             Assert.Contains(
                 taken.Facts, fact => fact.Key == "Repository" && fact.Value.EndsWith("verified by 3 nodes", StringComparison.Ordinal));
-            var drill = await RestoreAsync("books", way);
+            var drill = await RestoreAsync($"--drill-index books {way}");
             Assert.Contains(drill.Facts, fact => fact is { Key: "Documents", Value: "3" });
             Assert.Contains("3 documents, the same checksum as the original", drill.Summary, StringComparison.Ordinal);
         }
@@ -80,8 +76,7 @@ public sealed class DrillRunTests : LabScenario
             await admin.ShardsAsync(default), shard => shard.Index.StartsWith("quorum-restored-", StringComparison.Ordinal));
         await admin.DeleteIndexAsync("books", default);
 
-        Task<StageOutcome> RestoreAsync(string? index, Settings.QuorumSettings way) => Lab.OnClusterAsync(
-            (context, cluster) => new RestoreDrillCommand(index).RunOnAsync(context, cluster), way);
+        Task<StageOutcome> RestoreAsync(string options) => Lab.OutcomeOfAsync($"RestoreDrill {options}");
 
         static (StageResult, string) Told(StageOutcome outcome) => (outcome.Result, outcome.Summary);
     }

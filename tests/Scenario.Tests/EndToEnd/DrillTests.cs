@@ -9,8 +9,8 @@ internal static class DrillTests
     private static EndToEndTest Of(string kind) =>
         new($"drill-{kind}", $"{Describe(kind)}: nothing lost, green again by itself", async lab =>
         {
-            var drill = new DrillCommand(kind, null, WriteProbe: true);
-            var (_, result) = await lab.OnClusterAsync((context, cluster) => drill.RunOnAsync(context, cluster, lab.Cancellation));
+            await lab.MustAsync($"Drill --drill-kind {kind}");
+            var result = lab.LastResults.Of<DrillResult>()!;
             var observations = $"{string.Join(", ", result.Slots)}: {result.Noticed}; green after {result.SecondsToGreen:0.0} s";
             return new(observations, result.Proof, Drill: result);
         });

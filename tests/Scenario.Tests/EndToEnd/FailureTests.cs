@@ -3,10 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Quorum.Aws;
-using Quorum.Foundation;
 using Quorum.Images;
-using Quorum.Roll;
-using Quorum.Roll.Back;
 using Quorum.Rollout;
 using static Quorum.Testing.GuaranteeViolatedException;
 
@@ -56,15 +53,15 @@ internal static class FailureTests
         {
             var run = await lab.TryDeployAsync();
             Require(
-                run.Failure is RollEndedException { Report.Outcome: "rolled back" },
-                $"it ended otherwise: {run.Failure?.Message ?? "well"}");
+                run is { Failure: not null, Roll.Outcome: "rolled back" },
+                $"it ended otherwise: {run.Failure?.Summary ?? "well"}");
             Require(
-                run.Failure!.Message.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Failure.Message}");
+                run.Failure!.Summary.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Failure.Summary}");
             var after = await lab.TasksBySlotAsync();
             var touched = before.Keys.Where(slot => after.GetValueOrDefault(slot) != before[slot]).ToList();
             Require(touched.Count == 1, $"{touched.Count} slots were touched: {string.Join(", ", touched)}");
             Require(RevisionOf(before[touched[0]]) == RevisionOf(after[touched[0]]), "the touched slot does not run its earlier revision");
-            return new($"rolled back: {touched[0]} alone; {run.Failure!.Message.Split('\n')[0]}", Seconds: run.Roll!.Seconds);
+            return new($"rolled back: {touched[0]} alone; {run.Failure!.Summary.Split('\n')[0]}", Seconds: run.Roll!.Seconds);
         }
         finally
         {
@@ -74,27 +71,26 @@ internal static class FailureTests
 
     private static async Task<EndToEndResult> VersionCannotStartAsync(Lab lab)
     {
-        var rollEnded = await HaltAtABrokenVersionAsync(lab);
-        Require(rollEnded.WayOut.Length > 0, "it names no way out");
+        var halted = await HaltAtABrokenVersionAsync(lab);
+        var wayOut = string.Join('\n', halted.Failure!.Next);
+        Require(wayOut.Length > 0, "it names no way out");
         var health = await (await lab.ClientAsync()).HealthAsync(lab.Cancellation);
         var cluster = $"the cluster is {health.Status} with {health.NumberOfNodes} nodes";
         Require(health is { NumberOfNodes: 5, Status: not HealthStatus.Red }, cluster);
-        return new($"halted at {rollEnded.Report.Touched[0]}, {cluster}; way out: {rollEnded.WayOut}", Seconds: rollEnded.Report.Seconds);
+        return new($"halted at {halted.Roll!.Touched[0]}, {cluster}; way out: {wayOut}", Seconds: halted.Roll.Seconds);
     }
 
-    internal static async Task<RollEndedException> HaltAtABrokenVersionAsync(Lab lab)
+    internal static async Task<DeployRun> HaltAtABrokenVersionAsync(Lab lab)
     {
         const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
         var workingImage = await TestImages.OfVersionAsync(Lab.DefaultVersion, lab.Cancellation);
         await TestImages.MakeBrokenAsync(workingImage, image, lab.Cancellation);
         try
         {
-            var run = await lab.TryDeployAsync(lab.Settings with { ElasticsearchVersion = broken, BaseImage = image });
-            Require(
-                run.Failure is RollEndedException { Report.Outcome: "halted" }, $"it ended otherwise: {run.Failure?.Message ?? "well"}");
-            var rollEnded = (RollEndedException)run.Failure!;
-            Require(rollEnded.Report.Touched.Count == 1, $"it touched {string.Join(", ", rollEnded.Report.Touched)}");
-            return rollEnded;
+            var run = await lab.TryDeployAsync(["--elasticsearch-version", broken, "--base-image", image]);
+            Require(run is { Failure: not null, Roll.Outcome: "halted" }, $"it ended otherwise: {run.Failure?.Summary ?? "well"}");
+            Require(run.Roll!.Touched.Count == 1, $"it touched {string.Join(", ", run.Roll.Touched)}");
+            return run;
         }
         finally
         {
@@ -108,7 +104,7 @@ internal static class FailureTests
         var killedSlotByStep = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var kills = new List<Task>();
         lab.SetNodeSetting("indices.recovery.max_concurrent_file_chunks: 3");
-        var run = await lab.TryDeployAsync(onProgress: step =>
+        var run = await lab.TryDeployAsync(hooks: PrintedProgress.Watch(step =>
         {
             var kind = Steps.FirstOrDefault(each => step.State.Contains(each.ProgressText, StringComparison.Ordinal)).Step;
             if (
@@ -121,7 +117,7 @@ internal static class FailureTests
             var other = $"es-{(char)('a' + (step.Item[3] - 'a' + 1) % 3)}2";
             killedSlotByStep[kind] = other;
             kills.Add(KillNodeAsync(kind, other));
-        });
+        }));
         await Task.WhenAll(kills);
         if (run.Failure is not null)
         {
@@ -190,13 +186,13 @@ internal static class FailureTests
             File.Delete(copy);
         }
         Require(
-            halted.Failure is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
-            $"it ended otherwise: {halted.Failure?.Message ?? "well"}");
+            halted is { Failure: not null, Roll: { Outcome: "halted", Touched.Count: 1 } },
+            $"it ended otherwise: {halted.Failure?.Summary ?? "well"}");
         var after = await RollTests.NodeIdsAsync(lab);
         Require(before.Except(after).Count() == 1, "not one slot alone has another node id");
         await lab.MustDeployAsync();
         Require(before.SetEquals(await RollTests.NodeIdsAsync(lab)), "a slot is still beside its data");
-        return new(halted.Failure!.Message.Split('\n')[0], Seconds: halted.Roll!.Seconds);
+        return new(halted.Failure!.Summary.Split('\n')[0], Seconds: halted.Roll!.Seconds);
     }
 
     private static async Task<EndToEndResult> EcsAloneAsync(Lab lab)
@@ -209,15 +205,14 @@ internal static class FailureTests
         string[] voters = ["es-b1", "es-c1"];
         foreach (var slot in voters) await lab.InjectFaultAsync(slot, "cut");
         // What is wrong with them ends with their tasks.
-        var healOnRestart = new SynchronousProgress<StageProgress>(step =>
+        var healOnRestart = PrintedProgress.Watch(step =>
         {
             if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
             foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
                 healTasks.GetOrAdd(slot, _ => lab.InjectFaultAsync(slot, "heal"));
         });
-        var rollback = await lab.OnClusterAsync(
-            (context, cluster) => new RollbackCommand(EcsAlone: true).RollOnAsync(context, cluster, healOnRestart, lab.Cancellation));
-        var report = rollback.Value.Report!;
+        await lab.OutcomeOfAsync(["Rollback", "--ecs-alone"], healOnRestart);
+        var report = lab.LastRoll.Report!;
         await Task.WhenAll(healTasks.Values);
         Require(healTasks.Count == voters.Length, "a slot that was cut off was not restarted");
         var after = await lab.TasksBySlotAsync();
@@ -235,12 +230,12 @@ internal static class FailureTests
         foreach (var (stopped, reason) in new[] { (["es-b1", "es-c1"], "there is no elected master"), (slots, "no") })
         {
             await lab.StopAsync([.. stopped]);
-            await lab.MustDeployAsync();
+            var output = (await lab.MustDeployAsync()).Output;
             // Before the roll, or at its first look when the master left only then.
-            messages.Add(lab.ProgressMessages.FirstOrDefault(line =>
+            messages.Add(output.Split('\n').FirstOrDefault(line =>
                 line.Contains($"does not respond: {reason}", StringComparison.Ordinal)
                 || line.Contains($"cannot be read: {reason}", StringComparison.Ordinal))
-                ?? throw new GuaranteeViolatedException($"it did not say so: {string.Join("; ", lab.ProgressMessages)}"));
+                ?? throw new GuaranteeViolatedException($"it did not say so: {output}"));
         }
         Require((await lab.TasksBySlotAsync()).Count == slots.Count, "a slot runs no task");
         return new(string.Join("; ", messages));
@@ -262,22 +257,16 @@ internal static class FailureTests
         var pid = lab.Copy.CloudPid!.Value;
         IReadOnlyDictionary<string, string>? midRollTasks = null;
         using var cloudKilled = new CancellationTokenSource();
-        try
+        var killCloudInZoneB = PrintedProgress.Watch(step =>
         {
-            await lab.TryDeployAsync(ctrlC: cloudKilled.Token, onProgress: step =>
-            {
-                if (midRollTasks is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
-                midRollTasks = lab.TasksBySlotAsync().GetAwaiter().GetResult();
-                using var process = Process.GetProcessById(pid);
-                process.Kill();
-                process.WaitForExit();
-                cloudKilled.Cancel();
-            });
-        }
-        catch (OperationCanceledException) when (midRollTasks is not null)
-        {
-            // the run that saw it go
-        }
+            if (midRollTasks is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
+            midRollTasks = lab.TasksBySlotAsync().GetAwaiter().GetResult();
+            using var process = Process.GetProcessById(pid);
+            process.Kill();
+            process.WaitForExit();
+            cloudKilled.Cancel();
+        });
+        await lab.TryDeployAsync(hooks: killCloudInZoneB with { CtrlC = cloudKilled.Token });
         Require(midRollTasks is not null, "the roll never came to zone b");
         return await RerunAsync(lab, before, midRollTasks!);
     }

@@ -1,4 +1,3 @@
-using Quorum.Roll;
 using Quorum.Scenarios.Declarations;
 using Quorum.Scenarios.Failures;
 using static Quorum.Testing.GuaranteeViolatedException;
@@ -51,8 +50,8 @@ internal static class MajorVersionTests
         lab.BreakConfiguration();
         var halted = await lab.TryDeployAsync();
         Require(
-            halted.Failure is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
-            $"the first run ended otherwise: {halted.Failure?.Message ?? "well"}");
+            halted is { Failure: not null, Roll: { Outcome: "halted", Touched.Count: 1 } },
+            $"the first run ended otherwise: {halted.Failure?.Summary ?? "well"}");
 
         var canary = halted.Roll!.Touched[0];
         await UpgradeFailures.FillOtherNodesAsync(await lab.ClientAsync(), canary, lab.Cancellation);

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Quorum.Inspection;
 
 namespace Quorum.Scenarios.EndToEnd;
 
@@ -21,33 +20,14 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
     private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
         await lab.MustAsync("Application --application-name shop");
-        var port = RepositoryCopy.FreePort();
-        using var disconnect = new CancellationTokenSource();
-        var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var connect = lab.OnClusterAsync(
-            (context, cluster) =>
-                new ConnectCommand($"{port}", "shop")
-                    .RunOnAsync(context, cluster, onMessage: OnOutputLine, cancellation: disconnect.Token));
-        try
+        return await OpenPort.UseAsync(lab, ["Connect", "--connect-as", "shop"], async port =>
         {
-            await await Task.WhenAny(connect, connected.Task);
-            var page = new MappingPageEndToEnd(lab, port);
+            var page = new MappingPageEndToEnd(lab, port.Number);
             await page.RunPageCommandsAsync(OldIndex, lastLineText: "\"remove\"", writeIndex: NewIndex);
             await page.RunPageCommandsAsync(Alias, lastLineText: "remove_index", writeIndex: NewIndex);
             await page.RunPageCommandsAsync(OldIndex, lastLineText: "blocks.write", writeIndex: OldIndex);
-        }
-        finally
-        {
-            await disconnect.CancelAsync();
-            await connect;
-        }
-
-        return new(EndToEndCase.Description);
-
-        void OnOutputLine(string line)
-        {
-            if (line.StartsWith("  curl", StringComparison.Ordinal)) connected.TrySetResult();
-        }
+            return new EndToEndResult(EndToEndCase.Description);
+        });
     }
 
     private async Task RunPageCommandsAsync(string source, string lastLineText, string writeIndex)

@@ -128,18 +128,18 @@ internal static class RollTests
             DeployRun run;
             try
             {
-                run = await lab.TryDeployAsync(wanted);
+                run = await lab.TryDeployAsync(["--elasticsearch-version", version, "--base-image", wanted.BaseImage]);
             }
             finally
             {
                 if (hasTemporaryTag) await TestImages.RemoveAsync(wanted.BaseImages[^1]);
             }
             Require(
-                run.Failure?.Message.Contains($"→ {version}", StringComparison.Ordinal) == true,
-                $"it was not refused for its version: {run.Failure?.Message ?? "it was not refused at all"}");
+                run.Failure?.Summary.Contains($"→ {version}", StringComparison.Ordinal) == true,
+                $"it was not refused for its version: {run.Failure?.Summary ?? "it was not refused at all"}");
             Require(AreSameTasks(before, await lab.TasksBySlotAsync()), "a task was restarted");
-            Require(!run.Outcomes.Any(outcome => outcome.Stage is "BuildImage" or "PushToEcr"), "an image was built");
-            return new(run.Failure!.Message.Split('\n')[0]);
+            Require(run.Failure!.Stage is "LocalUp" or "BuildImage", "an image was built");
+            return new(run.Failure.Summary.Split('\n')[0]);
         };
 
     internal static ProofResult RequireProof(DeployRun run)

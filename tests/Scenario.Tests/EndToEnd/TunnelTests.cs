@@ -18,7 +18,7 @@ internal static class TunnelTests
 
         var commandsBefore = await CountCommandsAsync(lab);
         lab.ConfigureRecovery("85mb");
-        var run = await lab.MustDeployAsync(lab.Settings with { Access = "ssm", SessionPlugin = plugin });
+        var run = await lab.MustDeployAsync("--cluster-access", "ssm", "--session-plugin", plugin);
         var proof = RollTests.RequireProof(run);
 
         var commands = await CountCommandsAsync(lab) - commandsBefore;

@@ -2,6 +2,7 @@ using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.History;
+using Quorum.Hosting;
 using Quorum.Pipeline;
 using Quorum.Roll.Back;
 using Quorum.Running;
@@ -54,7 +55,8 @@ public sealed class RollbackGuardTests : LabScenario
         {
             var command = new HeldRollCommand(await NextDeployment.ReadAsync(context, "any-tag", plannedNodes, Lab.Cancellation));
             var cluster = await context.ReadClusterAsync(Lab.Cancellation);
-            return (await Assert.ThrowsAsync<HeldBackException>(() => command.RunOnAsync(context, cluster))).Message;
+            var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => { } } };
+            return (await Assert.ThrowsAsync<HeldBackException>(() => run.RunAsync(command, Lab.Cancellation))).Message;
         }
     }
 

@@ -1,23 +1,15 @@
 using System.Net;
 using Amazon.ECS;
 using Quorum.ApiModels;
-using Quorum.Applications;
 using Quorum.Aws;
-using Quorum.Deploy;
-using Quorum.Destroying;
 using Quorum.Foundation;
-using Quorum.Hosting;
 using Quorum.Kibana;
-using Quorum.Logins;
 using Quorum.Pipeline;
-using Quorum.Rotation;
 using Quorum.Scenarios.Clients;
 using Quorum.Scenarios.Deploy;
 using Quorum.Scenarios.Restore;
 using Quorum.Scenarios.Roll;
 using Quorum.Secrets;
-using Quorum.Settings;
-using Quorum.Snapshots;
 using EcsTask = Amazon.ECS.Model.Task;
 
 namespace Quorum.Scenarios.Kibana;
@@ -33,17 +25,17 @@ public sealed class KibanaTests : LabScenario
     public async Task Kibana_SwitchedOnForARunningCluster_LetsReadersSeeTheirOwnIndicesAndGoesAgain()
     {
         Lab.Copy.Write("cluster/users.yml", "bob:\n  read: [other]\n");
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         await Lab.PutAsync("/shop-books/_doc/1?refresh=true", """{"title":"<b>Emma</b>"}""");
         await Lab.PutAsync("/other/_doc/1?refresh=true", """{"title":"Ulysses"}""");
-        await AllowAccessAsync(AccountRequest.Read(AccountKind.Reader, "ann", null, "shop-*"));
-        await AllowAccessAsync(AccountRequest.Read(AccountKind.Application, "shop", null));
+        await Lab.MustAsync("Reader --reader-name ann --reader-indices shop-*");
+        await Lab.MustAsync("Application --application-name shop");
         var slots = await Lab.TasksAsync();
-        Assert.Contains("\"Kibana\": true", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("ann"))).WayOut);
+        Assert.Contains((await Lab.FailureOfAsync("Kibana --connect-as ann")).Next, line => line.Contains("\"Kibana\": true"));
 
         Lab.Copy.Configure(("Kibana", "true"));
         Assert.Equal("start 8.17.2 after the roll", (await Lab.PlanAsync()).Kibana);
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
 
         Assert.Equal(slots, (await Lab.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal)));
         var (ann, bob) = (await LogInAsync("ann"), await LogInAsync("bob"));
@@ -52,12 +44,12 @@ public sealed class KibanaTests : LabScenario
         Assert.Equal((false, true), (bob.Contains("Emma"), bob.Contains("Ulysses")));
         Assert.Contains("may not use Discover", await LogInAsync("shop"));
         Assert.Equal("8.17.2, healthy", (await Lab.StatusAsync()).Kibana);
-        Assert.All((await Lab.DeployAsync()).Outcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+        Assert.All((await Lab.MustDeployAsync()).Outcomes, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.False((await Lab.PlanAsync()).Changes);
 
         await ChangeSecretsAsync();
         await Lab.UntilAlarmAsync("kibana", "OK");
-        await Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+        await Lab.MustAsync("Snapshot");
         await Lab.OnClusterAsync(async (_, cluster) =>
         {
             await cluster.Kibana!.AddTokenAsync(default);
@@ -66,14 +58,14 @@ public sealed class KibanaTests : LabScenario
             return true;
         });
         await Lab.UntilAlarmAsync("kibana", "ALARM");
-        Assert.Contains("kibana: the service is stopped", (await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync())).Message);
+        Assert.Contains("kibana: the service is stopped", (await Lab.FailureOfAsync("Smoke")).Summary);
 
         // The snapshot has a token that SSM no longer has.
         await Lab.RestoreAsync(["--restore-features", "kibana+security"]);
         Assert.Contains("Emma", await LogInAsync("ann"));
 
         Lab.Copy.Configure(("Kibana", "false"));
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         Assert.Equal(slots, await Lab.TasksAsync());
         Assert.Null((await Lab.StatusAsync()).Kibana);
     }
@@ -84,7 +76,7 @@ public sealed class KibanaTests : LabScenario
     {
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
         Lab.Copy.Configure(("Kibana", "true"));
-        await Lab.DeployAsync(WithVersion("8.16.4"));
+        await Lab.MustAsync("Deploy --elasticsearch-version 8.16.4");
         var initialSecrets = await SecretsAsync();
 
         await UpgradeAsync();
@@ -103,8 +95,7 @@ public sealed class KibanaTests : LabScenario
         await RequireDeployRoleAllowsCallsAsync();
 
         await CheckFailedDeploymentAsync();
-        await Lab.OnClusterAsync(
-            (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
+        await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
         Assert.IsType<Amazon.ECS.Model.ClusterNotFoundException>((await Assert.ThrowsAnyAsync<Exception>(TasksAsync)).InnerException);
         Assert.Equal(currentSecrets.Keys, (await SecretsAsync()).Keys);
         Assert.Empty(requests.All.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
@@ -116,15 +107,15 @@ public sealed class KibanaTests : LabScenario
     {
         var plugin = RealPlugin.Require();
         Lab.Copy.Configure(("Kibana", "true"), ("ClusterAccess", "ssm"), ("SessionPlugin", plugin));
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
 
         Assert.Contains("<h2>Discover</h2>", await LogInAsync("elastic"));
         await RequireDeployRoleAllowsCallsAsync();
 
         Lab.Copy.Configure(("SessionPlugin", "none"));
-        Assert.StartsWith("Kibana needs a tunnel", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("elastic"))).Message);
-        var refused = await Assert.ThrowsAsync<StageException>(RotateSecretsAsync);
-        Assert.Contains("RunCommand would keep the token in its history", refused.Message);
+        Assert.StartsWith("Kibana needs a tunnel", (await Lab.FailureOfAsync("Kibana --connect-as elastic")).Summary);
+        var refused = await Lab.FailureOfAsync("RotateSecrets");
+        Assert.Contains("RunCommand would keep the token in its history", refused.Summary);
     }
 
     [Fact]
@@ -144,21 +135,19 @@ public sealed class KibanaTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Kibana_AddedByTheDeployRole_WaitsForAnAdministratorAndThenDeploys()
     {
-        var settingsWithoutKibana = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
-        await Lab.DeployAsync(settingsWithoutKibana);
-        var settings = settingsWithoutKibana with { Kibana = true };
-        using var administrator = new StageContext(settings, Lab.Clock);
+        Lab.SetInfraOption("gitHubRepository", "octo-org@1234/octo-repo@5678");
+        await Lab.MustAsync("Deploy");
+        Lab.Set("Kibana", "true");
+        using var administrator = new StageContext(Lab.Settings, Lab.Clock);
         var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
-        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = role } };
+        var workflow = new RunHooks { Role = role };
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(workflow));
-        Assert.Contains("ProvisionInfra", refused.WayOut);
+        var refused = await Lab.FailureOfAsync(["BuildImage"], workflow);
+        Assert.Contains(refused.Next, line => line.Contains("ProvisionInfra"));
 
-        var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
-        var built = (await new BuildImageCommand().RunOnAsync(workflow)).Value;
-        var pushed = (await new PushToEcrCommand().RunOnAsync(workflow, built)).Value;
-        var rolled = await new RollServiceCommand().RunOnAsync(workflow, new(workflow, infra), pushed);
-        Assert.EndsWith("Kibana: 8.17.2 started", rolled.Outcome.Summary);
+        await Lab.MustAsync("ProvisionInfra");
+        var rolled = await Lab.OutcomeOfAsync(["RollService", "--skip", "ProvisionInfra"], workflow);
+        Assert.EndsWith("Kibana: 8.17.2 started", rolled.Summary);
     }
 
     /// <summary>Adds a team's own encryption key, changes that key, and then overwrites a key that Quorum generated.</summary>
@@ -173,7 +162,7 @@ public sealed class KibanaTests : LabScenario
             await store.WriteSecretAsync($"{SsmPath}/{name}", $"{Guid.NewGuid()}", overwrite: true, default);
             Assert.Contains("the changed secrets", (await Lab.PlanAsync()).Kibana);
 
-            await Lab.DeployAsync();
+            await Lab.MustAsync("Deploy");
 
             Assert.StartsWith(Service, Assert.Single((await Lab.TasksAsync()).Except(before)));
         }
@@ -192,7 +181,7 @@ public sealed class KibanaTests : LabScenario
     {
         Assert.Equal("after upgrading Elasticsearch, stop Kibana 8.16.4, then start Kibana 8.17.2", (await Lab.PlanAsync()).Kibana);
 
-        var (outcomes, _) = await Lab.DeployAsync();
+        var outcomes = await Lab.MustDeployAsync();
 
         var snapshots = await (await Lab.ClientAsync()).SnapshotContentsAsync("quorum", null, default);
         var snapshot = snapshots.Single(each => each.Snapshot.Contains("before-8.17.2", StringComparison.Ordinal));
@@ -221,7 +210,7 @@ public sealed class KibanaTests : LabScenario
         var (before, answers) = (await TasksAsync(), new List<HttpStatusCode>());
         await OpenAsync(account: null, async http =>
         {
-            var rotation = RotateSecretsAsync();
+            var rotation = Lab.MustAsync("RotateSecrets");
             while (!rotation.IsCompleted)
             {
                 using var answer = await http.GetAsync("/api/status");
@@ -245,10 +234,10 @@ public sealed class KibanaTests : LabScenario
         Lab.ConfigureRecovery("60mb");
         var before = Lab.Revisions(await Lab.TasksAsync()).ToList();
 
-        var failure = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
+        var failure = await Lab.FailureOfAsync("Deploy");
 
-        Assert.Contains("the old task still serves", failure.Message);
-        Assert.Contains("Logs --logs-of kibana", failure.WayOut);
+        Assert.Contains("the old task still serves", failure.Summary);
+        Assert.Contains(failure.Next, line => line.Contains("Logs --logs-of kibana"));
         // Every slot runs its new revision, while Kibana still runs its previous revision.
         Assert.Contains("kibana", Assert.Single(Lab.Revisions(await Lab.TasksAsync()).Intersect(before)));
         var log = await Lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("kibana", default));
@@ -265,15 +254,6 @@ public sealed class KibanaTests : LabScenario
         Assert.DoesNotContain(calls, call => !policies.Allow(call) && call.Action != "ssm:TerminateSession");
     }
 
-    private QuorumSettings WithVersion(string version) =>
-        Lab.Settings with { ElasticsearchVersion = version, BaseImage = QuorumSettings.OfficialImages + version };
-
-    private Task<StageRun<RolledCluster>> RotateSecretsAsync() =>
-        Lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
-
-    private Task<StageOutcome> AllowAccessAsync(AccountRequest request) =>
-        Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
-
     private Task<string> LogInAsync(string account) => OpenAsync(account, async http =>
     {
         var login = File.ReadAllLines(Lab.PathOf($".nuke/temp/quorum-test-kibana-{account}.txt"));
@@ -283,25 +263,18 @@ public sealed class KibanaTests : LabScenario
     });
 
     /// <summary>Runs the target <c>Kibana</c> while a browser uses its port.</summary>
-    private Task<T> OpenAsync<T>(string? account, Func<HttpClient, Task<T>> use) => Lab.OnClusterAsync(async (context, cluster) =>
+    private async Task<T> OpenAsync<T>(string? account, Func<HttpClient, Task<T>> use)
     {
-        using var cancellation = new CancellationTokenSource();
-        var (port, ready) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => ready.TrySetResult() } };
-        var command = run.RunAsync(new KibanaCommand($"{port}", account), cancellation.Token);
-        await await Task.WhenAny(ready.Task, command);
-        try
+        string[] command = account is null ? ["Kibana"] : ["Kibana", "--connect-as", account];
+        var result = await OpenPort.UseAsync(Lab, command, async port =>
         {
-            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new($"http://127.0.0.1:{port}") };
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            http.BaseAddress = new($"http://127.0.0.1:{port.Number}");
             return await use(http);
-        }
-        finally
-        {
-            await cancellation.CancelAsync();
-            await command;
-            Assert.Empty(Directory.GetFiles(Lab.PathOf(".nuke/temp"), "*-kibana-*"));
-        }
-    });
+        });
+        Assert.Empty(Directory.GetFiles(Lab.PathOf(".nuke/temp"), "*-kibana-*"));
+        return result;
+    }
 
     private static List<EcsTask> KibanaOnly(IEnumerable<EcsTask> tasks) => [.. tasks.Where(task => task.Group == Service)];
 

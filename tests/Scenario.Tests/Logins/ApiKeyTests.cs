@@ -3,7 +3,6 @@ using Quorum.Foundation;
 using Quorum.Inspection;
 using Quorum.Logins;
 using Quorum.Roll;
-using Quorum.Rotation;
 using Quorum.Scenarios.EndToEnd;
 using Quorum.Scenarios.Restore;
 using Quorum.Scenarios.Roll;
@@ -63,9 +62,7 @@ public sealed class ApiKeyTests : LabScenario
         await loginsBefore.RunAsync(page.Take("./build.sh Shipper --shipper-name filebeat --shipper-indices \"logs-*\" --login-key true"));
         var key = await loginsBefore.KeyAsync("filebeat");
 
-        await Lab.OnClusterAsync(
-            (context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster),
-            Lab.Settings with { ClientsRestarted = true });
+        await Lab.MustAsync("RotateSecrets --clients-restarted");
 
         using var loginsAfter = await LabLogins.CreateAsync(Lab);
         await loginsAfter.RunAsync("Shipper", "--shipper-name", "filebeat", "--shipper-indices", "lines");
@@ -80,17 +77,17 @@ public sealed class ApiKeyTests : LabScenario
     {
         string[] shipper = ["Shipper", "--shipper-name", "quiet"];
         using var logins = await LabLogins.CreateAsync(Lab);
-        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true", .. SsmAccessOptions]));
+        await ExpectRefusalBySsmAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true"]);
         Assert.Null(await logins.BasicAuthAsync("quiet"));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true"]);
         var password = await logins.BasicAuthAsync("quiet");
         var key = await logins.KeyAsync("quiet");
-        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--login-action", "rotate", .. SsmAccessOptions]));
+        await ExpectRefusalBySsmAsync([.. shipper, "--login-action", "rotate"]);
         Assert.Equal(password, await logins.BasicAuthAsync("quiet"));
 
         logins.Declare("users.yml", "declared: {append: [first], api_key: true}");
-        await ExpectRefusalAsync(logins.ApplyDeclarationsAsync(SsmAccessOptions));
+        await ExpectRefusalAsync(logins.ApplyDeclarationsAsync(access: "ssm"));
         logins.Declare("users.yml", null);
         Assert.Null(await logins.BasicAuthAsync("declared"));
 
@@ -98,12 +95,15 @@ public sealed class ApiKeyTests : LabScenario
         await ExpectRefusalAsync(Lab.OnClusterAsync(
             async (_, cluster) =>
                 await new CurlClient(cluster).ReadAsync(byHand, await cluster.LoginAsync(ClusterUse.Admin, default), default),
-            Lab.SettingsFor(SsmAccessOptions)));
+            Lab.Settings with { Access = "ssm" }));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "second", .. SsmAccessOptions]);
         Assert.Equal(201, await logins.StatusAsync(key, "POST /second/_doc", new { }));
         await logins.RunAsync([.. shipper, "--login-action", "remove", .. SsmAccessOptions]);
         Assert.Equal(401, await logins.StatusAsync(key));
+
+        async Task ExpectRefusalBySsmAsync(string[] command) =>
+            Assert.Contains("in its history", (await Lab.FailureOfAsync([.. command, .. SsmAccessOptions])).Summary);
 
         static async Task ExpectRefusalAsync(Task run) =>
             Assert.Contains("in its history", (await Assert.ThrowsAnyAsync<StageException>(() => run)).Message);
@@ -122,9 +122,9 @@ public sealed class ApiKeyTests : LabScenario
         await logins.Store.WriteSecretAsync(logins.Names.ApiKeyPair("wiki"), formerPair, overwrite: true, default);
         await logins.Store.WriteSecretAsync(logins.Names.ApiKey("wiki"), previousKey.Split(' ')[1], overwrite: true, default);
 
-        var refusal = await Assert.ThrowsAsync<StageException>(() => logins.RunAsync([.. application, "--login-action", "retire"]));
+        var refusal = await Lab.FailureOfAsync([.. application, "--login-action", "retire"]);
 
-        Assert.Matches("^The previous login of [^ ]+ was not deleted", refusal.Message);
+        Assert.Matches("^The previous login of [^ ]+ was not deleted", refusal.Summary);
         var currentKey = await logins.KeyAsync("wiki");
         Assert.Equal((200, 200), (await logins.StatusAsync(previousKey), await logins.StatusAsync(currentKey)));
         Assert.Equal(401, await logins.StatusAsync(unpublished));
@@ -137,7 +137,7 @@ public sealed class ApiKeyTests : LabScenario
     {
         using var logins = await LabLogins.CreateAsync(Lab);
         await logins.RunAsync("Application", "--application-name", "news", "--login-key", "90d");
-        Assert.DoesNotContain("news", LabLogins.Warnings((await Lab.SmokeAsync()).Outcome));
+        Assert.DoesNotContain("news", LabLogins.Warnings(await Lab.OutcomeOfAsync("Smoke")));
 
         var later = Lab.Clock.Now.AddDays(70);
         var expiries = await Lab.OnClusterAsync(async (_, cluster) =>
@@ -146,7 +146,7 @@ public sealed class ApiKeyTests : LabScenario
         Assert.Matches("^the API key of news expires on .*Application --application-name news --login-action rotate", list.IssueText);
 
         await logins.StatusAsync(await logins.SuperuserAuthAsync(), "DELETE /_security/api_key", new { name = "news-a" });
-        Assert.Contains("the API key of news does not work (it was invalidated)", LabLogins.Warnings((await Lab.SmokeAsync()).Outcome));
+        Assert.Contains("the API key of news does not work (it was invalidated)", LabLogins.Warnings(await Lab.OutcomeOfAsync("Smoke")));
 
         Assert.Contains("the API key of news was invalidated", LabLogins.Warnings(await logins.ApplyDeclarationsAsync()));
         Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));
@@ -181,8 +181,7 @@ public sealed class ApiKeyTests : LabScenario
         await logins.ApplyDeclarationsAsync();
         await logins.StatusAsync(superuser, "DELETE /_security/api_key", new { name = "leaked" });
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => Lab.RestoreAsync(restore, progress: Recovery.CancelsAt("features")));
+        await Lab.InterruptAtAsync(["RestoreData", .. restore], "features");
         var outcome = await Lab.RestoreAsync(restore);
 
         Assert.Equal(200, await logins.StatusAsync(permanentKey));

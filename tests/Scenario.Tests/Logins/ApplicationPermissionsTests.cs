@@ -1,12 +1,9 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Quorum.Applications;
 using Quorum.Declarations;
 using Quorum.Declarations.Deploying;
 using Quorum.Foundation;
-using Quorum.Logins;
 using Quorum.Secrets;
-using Quorum.Verification;
 
 namespace Quorum.Scenarios.Logins;
 
@@ -45,7 +42,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
         await PutLegacyRoleAsync("wiki");
 
         Assert.Equal(StageResult.Unchanged, (await RunAsync(command)).Result);
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         Assert.Contains("manage", await PrivilegesAsync("wiki"));
 
         var verified = await VerifyAsync();
@@ -69,8 +66,8 @@ public sealed class ApplicationPermissionsTests : LabScenario
         Assert.Contains("manage", await PrivilegesAsync("blog"));
         Assert.Equal(StageResult.Unchanged, (await DeclareAsync("blog: {application: true, roles: [viewer]}")).Result);
         Assert.Contains((await VerifyAsync()).Next, next => next.Contains("blog") && next.Contains("\"rights: narrow\""));
-        await Assert.ThrowsAsync<StageException>(
-            () => RunAsync(["Application", "--application-name", "blog", "--application-rights", "narrow"]));
+        var refused = await Lab.FailureOfAsync("Application --application-name blog --application-rights narrow");
+        Assert.StartsWith("blog is declared in cluster/users.yml", refused.Summary);
 
         await DeclareAsync("blog: {application: true, rights: rollover}");
         Assert.Equal([RolloverPrivilege], (await PrivilegesAsync("blog")).Intersect(["manage", RolloverPrivilege]));
@@ -97,11 +94,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
         return [.. answer![role]!["indices"]!.AsArray().SelectMany(entry => JsonTree.Texts(entry!["privileges"])).Distinct()];
     }
 
-    private Task<StageOutcome> RunAsync(string[] command)
-    {
-        var request = AccountRequest.Read(AccountKind.Application, command[2], null, null, Page.Given(command, "ApplicationRights"));
-        return Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
-    }
+    private Task<StageOutcome> RunAsync(string[] command) => Lab.OutcomeOfAsync(command);
 
     private Task<StageOutcome> DeclareAsync(string users)
     {
@@ -111,10 +104,5 @@ public sealed class ApplicationPermissionsTests : LabScenario
             (context, cluster) => new ClusterDeclarations(context).ApplyAsync(cluster, rolled, Lab.SilentProgress, default));
     }
 
-    private async Task<StageOutcome> VerifyAsync()
-    {
-        var run = await Lab.OnClusterAsync(
-            (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
-        return run.Outcome;
-    }
+    private Task<StageOutcome> VerifyAsync() => Lab.OutcomeOfAsync("Verify");
 }

@@ -1,11 +1,8 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text;
-using Quorum.Applications;
 using Quorum.Aws;
 using Quorum.Foundation;
-using Quorum.Inspection;
-using Quorum.Logins;
 using Quorum.Roll;
 using Quorum.Scenarios.EndToEnd;
 using Quorum.Secrets;
@@ -64,8 +61,8 @@ public sealed class ApplicationTests : LabScenario
         using var oldClient = (await StartAsync("shop")).Client();
         await RunAsync([.. _page.Take($"{ShopCommand} --login-action rotate"), "--cluster-access", "ssm"]);
         using var newClient = (await StartAsync("shop")).Client();
-        var refusal = await Assert.ThrowsAsync<StageException>(() => RunAsync(_page.Take($"{ShopCommand} --login-action rotate")));
-        Assert.EndsWith($"{ShopCommand} --login-action retire", refusal.WayOut);
+        var refusal = await Lab.FailureOfAsync(_page.Take($"{ShopCommand} --login-action rotate"));
+        Assert.EndsWith($"{ShopCommand} --login-action retire", refusal.Next[^1]);
         Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), (await StatusAsync(oldClient), await StatusAsync(newClient)));
 
         await RunAsync(_page.Take($"{ShopCommand} --login-action retire"));
@@ -80,7 +77,7 @@ public sealed class ApplicationTests : LabScenario
         await RunAsync(_page.Take($"{ShopCommand} --login-action remove"));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(newClient));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(admin, "GET _security/role/quorum_application_shop"));
-        await Assert.ThrowsAsync<StageException>(() => CurlAsync(_page.Take("./build.sh Connect --connect-as shop"), ""));
+        Assert.Contains("shop has no login", (await Lab.FailureOfAsync(_page.Take("./build.sh Connect --connect-as shop"))).Summary);
     }
 
     [Theory]
@@ -107,11 +104,11 @@ public sealed class ApplicationTests : LabScenario
         await admin.PutAsJsonAsync("_security/user/wiki-b", new { password = Passwords.Make(), roles = Array.Empty<string>() });
         await RunAsync(_page.Take(ShopCommand));
 
-        var wiki = await Assert.ThrowsAsync<StageException>(() => RunAsync("Application", "--application-name", "wiki"));
-        var shop = await Assert.ThrowsAsync<StageException>(() => RunAsync("Reader", "--reader-name", "shop", "--reader-indices", "*"));
+        var wiki = await Lab.FailureOfAsync("Application --application-name wiki");
+        var shop = await Lab.FailureOfAsync("Reader --reader-name shop --reader-indices *");
 
-        Assert.Contains("somebody created a user of that name by hand", wiki.Message);
-        Assert.Contains("belongs to an application", shop.Message);
+        Assert.Contains("somebody created a user of that name by hand", wiki.Summary);
+        Assert.Contains("belongs to an application", shop.Summary);
     }
 
     [Fact]
@@ -125,19 +122,17 @@ public sealed class ApplicationTests : LabScenario
         await new SecretStore(aws.Ssm, new()).WriteSecretAsync("/team/https", string.Join('\n', pem), overwrite: false, default);
         Lab.Copy.Configure(("InfraOptions", "httpsCertificate=/team/https"));
 
-        var (outcomes, _) = await Lab.DeployAsync();
+        var outcomes = await Lab.MustDeployAsync();
         Assert.Equal(StageResult.Unchanged, outcomes["RollService"].Result);
         Assert.Contains("restart the applications, then run ./build.sh Deploy --clients-restarted", outcomes["ProvisionInfra"].Next);
         await task.StartAsync();
-        await Lab.DeployAsync(Lab.Settings with { ClientsRestarted = true });
+        await Lab.MustAsync("Deploy --clients-restarted");
 
         using var teamCaClient = task.Client(ca.Root);
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(teamCaClient));
         Assert.Contains("hello from", await task.RunAsync("python3", "hello.py"));
         Assert.Contains("hello from", await task.RunAsync("node", "hello.mjs"));
-        var ssm = Lab.Settings with { Access = "ssm" };
-        Assert.Contains(
-            "https.crt", await Lab.OnClusterAsync((_, each) => CommandCalls.CurlAsync(each, "_ssl/certificates"), ssm));
+        Assert.Contains("https.crt", (await Lab.MustAsync("Curl /_ssl/certificates --cluster-access ssm")).Output);
         Assert.Empty(Lab.FilesWith(["PRIVATE KEY"]));
     }
 
@@ -166,34 +161,16 @@ public sealed class ApplicationTests : LabScenario
         return task;
     }
 
-    private Task<StageOutcome> RunAsync(params string[] command)
-    {
-        var request = AccountRequest.Read(
-            Enum.Parse<AccountKind>(command[0]), command[2], Page.Given(command, "LoginAction"), Page.Given(command, "ReaderIndices"));
-        return Lab.OnClusterAsync(
-            (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), Lab.SettingsFor(command));
-    }
+    private Task<StageOutcome> RunAsync(params string[] command) => Lab.OutcomeOfAsync(command);
 
     /// <summary>Sends one request with the curl command that Connect prints.</summary>
-    private async Task<string> CurlAsync(string[] command, string path, params string[] curlArgs)
+    private Task<string> CurlAsync(string[] command, string path, params string[] curlArgs) => OpenPort.UseAsync(Lab, command, async port =>
     {
-        using var cancellation = new CancellationTokenSource();
-        var printed = new TaskCompletionSource<string[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var connect = Lab.OnClusterAsync(
-            (context, cluster) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
-                context, cluster, onMessage: Say, cancellation: cancellation.Token),
-            Lab.SettingsFor(command));
-        await await Task.WhenAny(connect, printed.Task);
-        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. await printed.Task, .. curlArgs], null));
-        await cancellation.CancelAsync();
-        await connect;
+        var printed = port.Lines.Single(line => line.StartsWith("  curl"));
+        var arguments = Page.Arguments(printed.Replace("'", "").Replace("_search?pretty", path));
+        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. arguments, .. curlArgs], null));
         return curl.Output;
-
-        void Say(string line)
-        {
-            if (line.StartsWith("  curl")) printed.SetResult(Page.Arguments(line.Replace("'", "").Replace("_search?pretty", path)));
-        }
-    }
+    });
 
     private static async Task<HttpStatusCode> StatusAsync(HttpClient http, string request = "GET _search")
     {

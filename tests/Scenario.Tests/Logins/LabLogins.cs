@@ -2,14 +2,11 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Quorum.Access;
-using Quorum.Applications;
 using Quorum.Aws;
 using Quorum.Clients.Access;
 using Quorum.Declarations.Deploying;
 using Quorum.Foundation;
-using Quorum.Logins;
 using Quorum.Secrets;
-using Quorum.Snapshots;
 
 namespace Quorum.Scenarios.Logins;
 
@@ -32,17 +29,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
         return new(lab, new HttpClient(handler) { BaseAddress = labClient.BaseAddress });
     }
 
-    /// <param name="command">Application or Shipper, followed by the name option and then any other options.</param>
-    public Task<StageOutcome> RunAsync(params string[] command)
-    {
-        var kind = Enum.Parse<AccountKind>(command[0]);
-        var request =
-            AccountRequest.Read(kind, command[2], OptionValue("LoginAction"), OptionValue($"{kind}Indices"), null, OptionValue("LoginKey"));
-        return lab.OnClusterAsync(
-            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster), lab.SettingsFor(command));
-
-        string? OptionValue(string name) => Page.Given(command, name);
-    }
+    public Task<StageOutcome> RunAsync(params string[] command) => lab.OutcomeOfAsync(command);
 
     /// <param name="text">Null deletes the file.</param>
     public void Declare(string file, string? text)
@@ -54,16 +41,15 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     }
 
     /// <summary>Applies the files in <c>cluster/</c>, as Deploy does after the roll.</summary>
-    public Task<StageOutcome> ApplyDeclarationsAsync(params string[] options) => lab.OnClusterAsync(
+    public Task<StageOutcome> ApplyDeclarationsAsync(string access = "direct") => lab.OnClusterAsync(
         (context, cluster) => new ClusterDeclarations(context)
             .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.SilentProgress, default),
-        lab.SettingsFor(options));
+        lab.Settings with { Access = access });
 
     /// <returns>The snapshot's name.</returns>
     public async Task<string> SnapshotAsync()
     {
-        var outcome = await lab.OnClusterAsync(
-            (context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+        var outcome = await lab.OutcomeOfAsync("Snapshot");
         return outcome.Facts.Single(fact => fact.Key == "Snapshot").Value;
     }
 

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
-using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -26,7 +24,7 @@ public sealed class OutsiderTests : LabScenario
     {
         Lab.Copy.Configure(("ClusterSecurity", security));
         File.AppendAllText(Lab.ConfigPath, "\ndiscovery.initial_state_timeout: 2s\n");
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         var uuid = (await Lab.StatusAsync()).ClusterUuid;
         await FillAsync();
         await WriteForeignClusterStateAsync(electsItself);
@@ -39,20 +37,18 @@ public sealed class OutsiderTests : LabScenario
         Assert.Equal(uuid, status.ClusterUuid);
         Assert.Matches($"^{ForeignSlot} runs, but has not joined.*{cause}", Assert.Single(status.Remarks));
         await Lab.OnClusterAsync(CheckClusterViewsAsync);
-        var refused = await Assert.ThrowsAsync<StageException>(() =>
-            Lab.OnClusterAsync((context, cluster) => new WipeSlotCommand(status.Master).PreviewOnAsync(context, cluster)));
-        Assert.Contains("it is a working member", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("es-c1", (await Lab.MustAsync("Curl /_nodes/_all/http")).Output, StringComparison.Ordinal);
+        var refused = await Lab.FailureOfAsync($"WipeSlot --slot-to-wipe {status.Master} --dry-run");
+        Assert.Contains("it is a working member", refused.Summary, StringComparison.Ordinal);
 
         await Lab.WipeAsync(ForeignSlot);
 
-        await Lab.SmokeAsync();
+        await Lab.MustAsync("Smoke");
         Assert.Equal(1, await Lab.OnClusterAsync(async (_, cluster) =>
             await (await cluster.ClientAsync(ClusterUse.Admin, default)).CountAsync(Index, default)));
     }
 
-    /// <summary>
-    /// Checks the cluster as seen by a roll, a restore and Curl. Each uses a new client that has not contacted any node yet.
-    /// </summary>
+    /// <summary>Checks the cluster as seen by a roll and a restore. Each uses a new client that has not contacted any node yet.</summary>
     private static async Task<bool> CheckClusterViewsAsync(StageContext context, ProvisionedCluster cluster)
     {
         var nextGoal = new Goal(cluster.PresentGoal.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = "next" }));
@@ -62,7 +58,6 @@ public sealed class OutsiderTests : LabScenario
 
         var target = await RestoreSite.ReadAsync(await cluster.ClientAsync(ClusterUse.Admin, default), default);
         Assert.Equal(["es-b1", "es-c1"], target.Nodes.Select(node => node.Name));
-        Assert.Contains("es-c1", await CommandCalls.CurlAsync(cluster, "/_nodes/_all/http"), StringComparison.Ordinal);
         Assert.Null(await cluster.WhyAwayAsync(default));
         return true;
     }
@@ -89,7 +84,7 @@ public sealed class OutsiderTests : LabScenario
     private async Task WriteForeignClusterStateAsync(bool electsItself)
     {
         var id = await Lab.OnClusterAsync(async (_, cluster) => (await cluster.ObserveAsync(default)).Cluster.Nodes[0]!.Id);
-        await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
+        await Lab.MustAsync("LocalDown");
         var volumes = Path.Combine(Lab.Settings.LocalFolder, "volumes");
         var (file, node) = Directory.GetFiles(volumes, "node.json", SearchOption.AllDirectories)
             .Select(path => (Path: path, Node: JsonNode.Parse(File.ReadAllText(path))!))
@@ -98,6 +93,6 @@ public sealed class OutsiderTests : LabScenario
         node["Voters"] = new JsonArray(electsItself ? id : "somebody");
         File.WriteAllText(file, node.ToJsonString());
         File.Delete(Path.Combine(Path.GetDirectoryName(file)!, "cluster.json"));
-        await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
+        await Lab.MustAsync("LocalUp");
     }
 }

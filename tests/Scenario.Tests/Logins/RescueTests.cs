@@ -10,7 +10,6 @@ using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Scenarios.Restore;
 using Quorum.Secrets;
-using Quorum.Snapshots;
 
 namespace Quorum.Scenarios.Logins;
 
@@ -31,7 +30,7 @@ public sealed class RescueTests : LabScenario
         await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
         await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), default);
         await WriteAsync(1);
-        await SnapshotAsync();
+        await Lab.MustAsync("Snapshot");
         await WriteAsync(31);
         await Lab.FillAsync("healthy");
         var shards = await client.ShardsAsync(default);
@@ -40,20 +39,19 @@ public sealed class RescueTests : LabScenario
         await client.RefreshAsync("notes", default);
         var lostShardDocuments = await client.ReadDocumentsAsync(
             new("notes", Shards: [lostShard]), pages => pages.SingleAsync().AsTask(), default);
-        string[] command = ["--restore-indices", "notes", "--confirm", Lab.Settings.ClusterName];
+        string[] command = ["RestoreData", "--restore-indices", "notes", "--confirm", Lab.Settings.ClusterName];
 
         await RunAsync(slot, tasks: 0);
         await Assert.ThrowsAsync<ElasticsearchException>(() => client.AuthenticateAsync(default));
-        var refusal = await Assert.ThrowsAsync<StageException>(() => Lab.RestoreAsync(command));
-        Assert.Contains($"its data may be on a slot that is not in the cluster: {slot}", refusal.Message);
+        var refusal = await Lab.FailureOfAsync(command);
+        Assert.Contains($"its data may be on a slot that is not in the cluster: {slot}", refusal.Summary);
         foreach (var file in Directory.GetFiles(Lab.Settings.LocalFolder + $"/volumes/{slot}", "*", SearchOption.AllDirectories))
             File.Delete(file);
         await RunAsync(slot, tasks: 1);
-        Assert.Contains("all other indices are saved", (await Assert.ThrowsAsync<StageException>(SnapshotAsync)).Message);
+        Assert.Contains("all other indices are saved", (await Lab.FailureOfAsync("Snapshot")).Summary);
         await Lab.RestoreAsync(["--restore-features", "security", "--confirm", Lab.Settings.ClusterName]);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            Lab.RestoreAsync(command, progress: Recovery.CancelsAt($"quorum-refill-notes[{lostShard}]")));
-        var repaired = await Lab.RestoreAsync(command);
+        await Lab.InterruptAtAsync(command, $"quorum-refill-notes[{lostShard}]");
+        var repaired = await Lab.OutcomeOfAsync(command);
 
         Assert.Contains(repaired.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lostShard}] after"));
         Assert.Equal(60 - lostShardDocuments.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
@@ -111,9 +109,6 @@ public sealed class RescueTests : LabScenario
         Assert.Equal(System.Net.HttpStatusCode.Forbidden, refused.Status);
         return true;
     });
-
-    private Task<StageOutcome> SnapshotAsync() =>
-        Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
 
     private async Task RunAsync(string slot, int tasks)
     {

@@ -1,5 +1,4 @@
 using Quorum.ApiModels;
-using Quorum.Foundation;
 
 namespace Quorum.Scenarios.Outages;
 
@@ -213,9 +212,9 @@ public sealed class OutageRecoveryTests : LabScenario
         File.WriteAllText(Lab.PathOf("cluster/settings.yml"), "setting.of.a.later.version: 1\n");
         Lab.Set("ElasticsearchVersion", "8.19.26");
 
-        var failure = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
+        var failure = await Lab.FailureOfAsync("Deploy");
 
-        Assert.Matches("These changes from cluster/ were applied without the roll: .*user ann", failure.Message);
-        Assert.Matches("These changes from cluster/ wait for the roll: .*setting.of.a.later.version", failure.Message);
+        Assert.Matches("These changes from cluster/ were applied without the roll: .*user ann", failure.Summary);
+        Assert.Matches("These changes from cluster/ wait for the roll: .*setting.of.a.later.version", failure.Summary);
     }
 }

@@ -1,37 +1,15 @@
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Restore;
-using Quorum.Roll;
 using Quorum.Secrets;
-using Quorum.Settings;
 using Quorum.Snapshots;
 
 namespace Quorum.Scenarios.Restore;
 
-/// <summary>Helpers that run RestoreData and WipeSlot inside the test process.</summary>
+/// <summary>Helpers for tests of RestoreData and WipeSlot.</summary>
 internal static class Recovery
 {
-    /// <summary>Returns a progress handler that cancels the command when it reports the given step.</summary>
-    public static SynchronousProgress<StageProgress> CancelsAt(string item, string? state = null) => new(step =>
-    {
-        if (step.Item == item && (state ?? step.State) == step.State) throw new OperationCanceledException();
-    });
+    public static Task<StageOutcome> RestoreAsync(this Lab lab, string[] options) => lab.OutcomeOfAsync(["RestoreData", .. options]);
 
-    public static Task<StageOutcome> RestoreAsync(
-        this Lab lab, string[] arguments, QuorumSettings? settings = null, IProgress<StageProgress>? progress = null)
-    {
-        var request = RestoreRequest.Read(
-            OptionValue("Snapshot"), OptionValue("Indices"), OptionValue("Features"), OptionValue("Prefix"), OptionValue("From"));
-        var command = RestoreDataCommand.For(request) with { Confirm = Page.Given(arguments, "Confirm") };
-        return lab.OnClusterAsync((context, cluster) => command.RunOnAsync(context, cluster, progress), settings);
-
-        string? OptionValue(string name) => Page.Given(arguments, $"Restore{name}");
-    }
-
-    public static Task<StageRun<RolledCluster>> WipeAsync(
-        this Lab lab, string slot, IProgress<StageProgress>? progress = null) =>
-        lab.OnClusterAsync(
-            (context, cluster) => new WipeSlotCommand(slot).RollOnAsync(context, cluster, progress));
+    public static Task<StageOutcome> WipeAsync(this Lab lab, string slot) => lab.OutcomeOfAsync($"WipeSlot --slot-to-wipe {slot}");
 
     /// <summary>Copies the snapshot repository into a subfolder, where the copy acts as another cluster's repository.</summary>
     /// <returns>The folder's path.</returns>
@@ -53,9 +31,6 @@ internal static class Recovery
         return digest;
     }
 
-    public static Task<IndexDigest> DigestAsync(this Lab lab, string index, QuorumSettings? settings = null) =>
-        lab.OnClusterAsync(
-            async (_, cluster) =>
-                await IndexDigest.ReadUpToAsync(await cluster.ClientAsync(ClusterUse.Admin, default), index, 10_000, default),
-            settings);
+    public static Task<IndexDigest> DigestAsync(this Lab lab, string index) => lab.OnClusterAsync(async cluster =>
+        await IndexDigest.ReadUpToAsync(await cluster.ClientAsync(ClusterUse.Admin, default), index, 10_000, default));
 }

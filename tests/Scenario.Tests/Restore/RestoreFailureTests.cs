@@ -4,6 +4,7 @@ using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Snapshots;
 using Quorum.Snapshots.Repair;
 
 namespace Quorum.Scenarios.Restore;
@@ -85,11 +86,15 @@ public sealed class RestoreFailureTests : LabScenario
         await Lab.CreateIndexAsync("films");
         await Lab.MustAsync("Snapshot");
         await Lab.SendAsync("DELETE", "/films");
+
+        // A run prints only the first of its checks, so a program interrupts this one.
+        var request = RestoreRequest.Read(null, "books+films", null, null, null);
         var cancelAtLastCheck = new SynchronousProgress<StageProgress>(step =>
         {
             if (step is { Item: "verification", Detail: Lab.Books }) throw new OperationCanceledException();
         });
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: cancelAtLastCheck));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.OnClusterAsync(
+            (context, cluster) => new RestoreData(context, cluster, request, say: _ => { }).RunAsync(cancelAtLastCheck, default)));
         await Lab.CreateIndexAsync("maps");
         await Lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"indices":["books","films","maps"],"alias":"shelf"}}]}""");
 
@@ -152,7 +157,7 @@ public sealed class RestoreFailureTests : LabScenario
     public async Task Security_InterruptedWhileElasticHasAnOldPassword_IsFinishedWithTodays()
     {
         string[] command = ["--restore-features", "security"];
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt("features")));
+        await Lab.InterruptAtAsync(["RestoreData", .. command], "features");
         await Lab.SendAsync("PUT", "/_security/user/elastic/_password", """{"password":"of-the-snapshots-day"}""");
 
         await Lab.RestoreAsync(command);

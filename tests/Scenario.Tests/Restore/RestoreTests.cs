@@ -1,7 +1,5 @@
-using Quorum.Applications;
 using Quorum.Aws;
 using Quorum.Foundation;
-using Quorum.Logins;
 using Quorum.Rollout;
 using Quorum.Scenarios.EndToEnd;
 using Quorum.Scenarios.Roll;
@@ -39,21 +37,22 @@ public sealed class RestoreTests : LabScenario
         await SnapshotAsync();
         var command = _page.Take("./build.sh RestoreData --profile prod --restore-indices books");
 
-        var advice = (await ExpectRefusalAsync("these names already exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
+        var advice = (await ExpectRefusalAsync("these names already exist: books", command)).Commands()[0];
         Assert.Equal(_page.Take("./build.sh RestoreData --profile prod --restore-indices books --restore-prefix restored-"), advice);
-        var throughSsm = await Lab.RestoreAsync(advice, Lab.SettingsFor(["--cluster-access", "ssm"]));
+        var throughSsm = await Lab.OutcomeOfAsync([.. advice, "--cluster-access", "ssm"]);
         Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
 
         await client.DeleteDocumentAsync("books", "1", default);
-        Assert.EndsWith("1 index different from the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
+        var older = await Lab.OutcomeOfAsync([.. command, "--restore-prefix", "old-"]);
+        Assert.EndsWith("1 index different from the original", older.Summary);
 
         // The index is deleted first, so that the newest snapshot does not contain it.
         await client.DeleteIndexAsync("books", default);
         await SnapshotAsync();
-        await InterruptRestoreAsync(command, "verification");
+        await Lab.InterruptAtAsync(command, "verification");
         Assert.EndsWith(
             "1 index counted only, because there is no saved checksum or live original to compare with",
-            (await Lab.RestoreAsync(command)).Summary);
+            (await Lab.OutcomeOfAsync(command)).Summary);
         Assert.Equal((books, 4), (await Lab.DigestAsync("books"), await Lab.StartedCopiesAsync("books")));
     }
 
@@ -65,7 +64,7 @@ public sealed class RestoreTests : LabScenario
         foreach (var file in Directory.GetFiles(Lab.Settings.LocalSnapshotFolder, "snap-*.json"))
             File.WriteAllText(file, File.ReadAllText(file).Replace("films volume 12", "films volume 21"));
 
-        await ExpectRefusalAsync("differ from the checksums", Lab.RestoreAsync(["--restore-indices", "films", "--restore-prefix", "x-"]));
+        await ExpectRefusalAsync("differ from the checksums", ["RestoreData", "--restore-indices", "films", "--restore-prefix", "x-"]);
     }
 
     [Fact]
@@ -73,20 +72,20 @@ public sealed class RestoreTests : LabScenario
     {
         var maps = await Lab.FillAsync("maps", ManyDocuments);
         await SnapshotAsync(checksums: true);
-        string[] command = ["--restore-indices", "maps", "--restore-prefix", "x-"];
+        string[] command = ["RestoreData", "--restore-indices", "maps", "--restore-prefix", "x-"];
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
         await SetAsync(AllocationSetting, "none");
 
-        var refused = await ExpectRefusalAsync("x-maps[0] cannot start on any node", Lab.RestoreAsync(command));
+        var refused = await ExpectRefusalAsync("x-maps[0] cannot start on any node", command);
 
-        Assert.Contains(Lab.IsReal ? AllocationSetting : "routing.allocation.enable", refused.Message);
+        Assert.Contains(Lab.IsReal ? AllocationSetting : "routing.allocation.enable", refused.Summary);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
         await SetAsync(AllocationSetting, null);
-        var failingProgress = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));
-        var interrupted = await Assert.ThrowsAnyAsync<Exception>(() => Lab.RestoreAsync(command, progress: failingProgress));
-        Assert.Contains("interrupted", interrupted.Message);
-        await Lab.RestoreAsync(command);
-        await ExpectRefusalAsync("overwrites nothing", Lab.RestoreAsync(arguments: []));
+        var failingProgress = PrintedProgress.Watch(_ => throw new TimeoutException("interrupted"));
+        var interrupted = await Lab.FailureOfAsync(command, failingProgress);
+        Assert.Contains("interrupted", interrupted.Summary);
+        await Lab.OutcomeOfAsync(command);
+        await ExpectRefusalAsync("overwrites nothing", ["RestoreData"]);
         await Lab.MustAsync("RestoreDrill --drill-index maps");
 
         var client = await Lab.ClientAsync();
@@ -125,12 +124,12 @@ public sealed class RestoreTests : LabScenario
         await SetAsync(AllocationSetting, null);
         var command = _page.Take("./build.sh RestoreData --profile prod --restore-features global-state");
 
-        await InterruptRestoreAsync(command, "global-state");
+        await Lab.InterruptAtAsync(command, "global-state");
         Assert.Equal(("7", "primaries"), await SettingsAsync());
-        await Lab.RestoreAsync(command);
+        await Lab.OutcomeOfAsync(command);
         Assert.Equal(("7", null), await SettingsAsync());
 
-        await Lab.RestoreAsync([.. command, "--restore-snapshot", "quorum-before-restore"]);
+        await Lab.OutcomeOfAsync([.. command, "--restore-snapshot", "quorum-before-restore"]);
         Assert.Equal(("8", null), await SettingsAsync());
 
         async Task<(string?, string?)> SettingsAsync()
@@ -151,10 +150,9 @@ public sealed class RestoreTests : LabScenario
         await (await Lab.ClientAsync()).PutUserAsync(new("ann", ["viewer"], []), new("unused", "a-long-password"), default);
         await SnapshotAsync();
         await (await Lab.ClientAsync()).DeleteUserAsync("ann", default);
-        var shop = AccountRequest.Read(AccountKind.Application, "shop", null, null);
-        await Lab.OnClusterAsync((context, cluster) => LoginCommand.For(shop).RunOnAsync(context, cluster));
+        await Lab.MustAsync("Application --application-name shop");
 
-        await Lab.RestoreAsync(command);
+        await Lab.OutcomeOfAsync(command);
         Assert.Superset(new HashSet<string> { "ann", "shop-a" }, await UsersAsync());
 
         var previousLogin = (await Lab.LoginAsync(ClusterUse.Admin))!;
@@ -164,16 +162,16 @@ public sealed class RestoreTests : LabScenario
         var (parameter, rescueParameter) = (names.UserPassword("elastic-of-snapshot"), names.UserPassword("quorum-rescue-1"));
         var password = (await store.ReadAsync(rescueParameter, default))!;
         await store.WriteSecretAsync(rescueParameter, "unknown-to-the-nodes", overwrite: true, default);
-        Assert.Contains(parameter, (await ExpectRefusalAsync("lock everybody out", Lab.RestoreAsync(command))).WayOut);
+        Assert.Contains((await ExpectRefusalAsync("lock everybody out", command)).Next, line => line.Contains(parameter));
         await store.WriteSecretAsync(rescueParameter, password, overwrite: true, default);
-        await InterruptRestoreAsync(command, "features");
-        var resumed = await Lab.RestoreAsync(command);
+        await Lab.InterruptAtAsync(command, "features");
+        var resumed = await Lab.OutcomeOfAsync(command);
 
         Assert.Contains("shop-a", Assert.Single(resumed.Facts, fact => fact.Key == StageOutcome.Warning).Value);
         Assert.Equal(users.Except(["shop-a"]).Order(), (await UsersAsync()).Order());
         await Assert.ThrowsAsync<Elasticsearch.ElasticsearchException>(() => Lab.OnClusterAsync(async (_, cluster) =>
             await cluster.Connect(previousLogin, await cluster.NodesAsync(default)).AuthenticateAsync(default)));
-        await Lab.SmokeAsync();
+        await Lab.MustAsync("Smoke");
 
         async Task<HashSet<string>> UsersAsync() =>
             [.. (await (await Lab.ClientAsync()).UsersAsync([], default)).Select(user => user.Username)];
@@ -197,11 +195,11 @@ public sealed class RestoreTests : LabScenario
         await SetAsync("cluster.routing.rebalance.enable", "none");
         await client.WaitAsync("wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(2), default);
         var slot = (await client.ShardsAsync(default)).Single(copy => copy.Index == "single").NodeName!;
-        await Assert.ThrowsAsync<InputException>(() => Lab.WipeAsync("es-z9"));
-        await ExpectRefusalAsync("working member", Lab.WipeAsync(slot));
+        await ExpectRefusalAsync("SlotToWipe = es-z9: expected one of", ["WipeSlot", "--slot-to-wipe", "es-z9"]);
+        await ExpectRefusalAsync("working member", ["WipeSlot", "--slot-to-wipe", slot]);
         await ScaleSlotAsync(tasks: 0, HealthStatus.Red);
 
-        await ExpectRefusalAsync("only copy of [single][0]", Lab.WipeAsync(slot));
+        await ExpectRefusalAsync("only copy of [single][0]", ["WipeSlot", "--slot-to-wipe", slot]);
 
         await ScaleSlotAsync(tasks: 1, HealthStatus.Green);
         Assert.Equal(1, (await Lab.DigestAsync("single")).Count);
@@ -221,7 +219,7 @@ public sealed class RestoreTests : LabScenario
         var poems = await Lab.FillAsync("poems", ManyDocuments);
         var before = await RollTests.NodeIdsAsync(Lab);
         var halted = await FailureTests.HaltAtABrokenVersionAsync(Lab);
-        var slot = halted.Report.Touched[0];
+        var slot = halted.Roll!.Touched[0];
 
         await Lab.WipeAsync(slot);
 
@@ -236,19 +234,15 @@ public sealed class RestoreTests : LabScenario
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
     }
 
-    private Task<StageOutcome> SnapshotAsync(bool checksums = false) =>
-        Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: checksums).RunOnAsync(context, cluster));
+    private Task<LabRun> SnapshotAsync(bool checksums = false) => Lab.MustAsync(checksums ? "Snapshot --snapshot-checksums" : "Snapshot");
 
     private async Task SetAsync(string name, string? value) =>
         await (await Lab.ClientAsync()).PutSettingsAsync(new Dictionary<string, string?> { [name] = value }, default);
 
-    private Task<OperationCanceledException> InterruptRestoreAsync(string[] command, string step) =>
-        Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt(step)));
-
-    private static async Task<StageException> ExpectRefusalAsync(string phrase, Task run)
+    private async Task<StageOutcome> ExpectRefusalAsync(string phrase, string[] command)
     {
-        var refused = await Assert.ThrowsAsync<StageException>(() => run);
-        Assert.Contains(phrase, refused.Message);
+        var refused = await Lab.FailureOfAsync(command);
+        Assert.Contains(phrase, refused.Summary);
         return refused;
     }
 }

@@ -131,8 +131,8 @@ public sealed class BusyClusterTests : LabScenario
         var before = await Lab.TasksAsync();
         Lab.ConfigureRecovery("62mb");
 
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
-        Assert.Contains("indices without replicas: scratch", refused.Message);
+        var refused = await Lab.FailureOfAsync("Deploy");
+        Assert.Contains("indices without replicas: scratch", refused.Summary);
         Assert.Equal(before, await Lab.TasksAsync());
 
         await Lab.MustAsync("Deploy --skip-rules zero-replicas");

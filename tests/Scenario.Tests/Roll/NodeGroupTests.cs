@@ -29,17 +29,14 @@ public sealed class NodeGroupTests : LabScenario
             await Lab.PauseAsync();
         }
 
-        Task DeployAsync(int hotSlots, int volumeSize) => Lab.DeployAsync(Lab.Settings with
-        {
-            NodeGroups = $$"""
-                {
-                  "master": { "InstanceType": "m7g.large" },
-                  "hot": { "Roles": "data_hot data_content ingest", "Count": {{hotSlots}}, "VolumeSize": {{volumeSize}},
-                           "Attributes": { "storage": "fast" } },
-                  "a-name-of-20-letters": { "Roles": [], "Count": 1 }
-                }
-                """,
-        });
+        Task DeployAsync(int hotSlots, int volumeSize) => Lab.MustAsync("Deploy", "--node-groups", $$"""
+            {
+              "master": { "InstanceType": "m7g.large" },
+              "hot": { "Roles": "data_hot data_content ingest", "Count": {{hotSlots}}, "VolumeSize": {{volumeSize}},
+                       "Attributes": { "storage": "fast" } },
+              "a-name-of-20-letters": { "Roles": [], "Count": 1 }
+            }
+            """.ReplaceLineEndings(""));
     }
 
     private static async Task<long> DiskBytesAsync(HttpClient http, string node) =>

@@ -1,10 +1,5 @@
 using Amazon.EC2.Model;
-using Quorum.Deploy;
 using Quorum.Foundation;
-using Quorum.Local;
-using Quorum.Pipeline;
-using Quorum.Roll;
-using Quorum.Settings;
 
 namespace Quorum.Scenarios.Roll;
 
@@ -16,20 +11,19 @@ public sealed class RefreshInstancesTests : LabScenario
 {
     private const string Ami = "ami-0fedcba9876543210";
 
-    private QuorumSettings NewAmi => Lab.Settings.WithInfraOptions($"amiId={Ami}");
-
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Refresh_AfterAChangedAmi_ReplacesEveryInstanceOnceAndLosesNothing()
     {
         await RefuseBeforeTheFirstDeploymentAsync();
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         await Lab.CreateIndexAsync("kept", shards: 3);
         var (before, tasks) = (await InstancesAsync(), await Lab.TasksAsync());
         Assert.All(before.Values, instance => Assert.Equal("1", Version(instance)));
 
         // An ordinary deployment provisions the new AMI, and leaves what runs as it is.
-        var (deployed, _) = await Lab.DeployAsync(NewAmi);
+        Lab.SetInfraOption("amiId", Ami);
+        var deployed = await Lab.MustDeployAsync();
         Assert.Equal(StageResult.Changed, deployed["ProvisionInfra"].Result);
         Assert.Equal(StageResult.Unchanged, deployed["RollService"].Result);
         var told = Assert.Single(deployed["RollService"].Next);
@@ -37,13 +31,13 @@ public sealed class RefreshInstancesTests : LabScenario
         Assert.Contains("./build.sh RefreshInstances", told, StringComparison.Ordinal);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
-        var dry = await Lab.OnClusterAsync(
-            (context, cluster) => new RefreshInstancesCommand().PreviewOnAsync(context, cluster), NewAmi);
+        var dry = await Lab.OutcomeOfAsync("RefreshInstances --dry-run");
         Assert.Equal(StageResult.Planned, dry.Result);
         Assert.All(["es-c2: i-", "version 2 is current", "1. canary es-a2"], line => Assert.Contains(line, dry.Summary));
         Assert.Equal(Ids(before.Values), Ids((await InstancesAsync()).Values));
 
-        var (outcome, refreshed) = await RefreshAsync(NewAmi);
+        var outcome = await RefreshAsync();
+        var refreshed = Lab.LastRoll;
 
         Assert.Equal(("RefreshInstances", StageResult.Changed), (outcome.Stage, outcome.Result));
         var after = await InstancesAsync();
@@ -58,41 +52,39 @@ public sealed class RefreshInstancesTests : LabScenario
         Assert.True(refreshed.Proof!.Proved, refreshed.Proof.ToString());
         Assert.Empty(refreshed.Proof.Red);
 
-        Assert.Equal(StageResult.Unchanged, (await RefreshAsync(NewAmi)).Outcome.Result);
+        Assert.Equal(StageResult.Unchanged, (await RefreshAsync()).Result);
         Assert.Equal(Ids(after.Values), Ids((await InstancesAsync()).Values));
 
-        await EnlargeStageByStageAsync(NewAmi with { InstanceType = "m6i.xlarge" });
+        await EnlargeStageByStageAsync();
     }
 
     /// <summary>The tasks were made for the smaller instances, and a refresh alone does not change them.</summary>
-    private async Task EnlargeStageByStageAsync(QuorumSettings larger)
+    private async Task EnlargeStageByStageAsync()
     {
-        using (var context = new StageContext(larger, Lab.Clock)) await new ProvisionInfraCommand().RunOnAsync(context);
+        Lab.Set("SlotInstanceType", "m6i.xlarge");
+        await Lab.MustAsync("ProvisionInfra");
 
-        var (outcome, _) = await RefreshAsync(larger);
+        var outcome = await RefreshAsync();
 
         Assert.Contains(
             "to let es-a1, es-a2, es-b1, es-b2, es-c1, es-c2 use the memory of the larger instances, run ./build.sh Deploy", outcome.Next);
-        var (deployed, _) = await Lab.DeployAsync(larger);
+        var deployed = await Lab.MustDeployAsync();
         Assert.Equal((StageResult.Changed, 0), (deployed["RollService"].Result, deployed["RollService"].Next.Count));
-        Assert.Empty((await RefreshAsync(larger)).Outcome.Next);
+        Assert.Empty((await RefreshAsync()).Next);
     }
 
     private async Task RefuseBeforeTheFirstDeploymentAsync()
     {
-        await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
-        using (var context = new StageContext(Lab.Settings, Lab.Clock))
-            await new ProvisionInfraCommand().RunOnAsync(context);
+        await Lab.MustAsync("ProvisionInfra");
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => RefreshAsync(Lab.Settings));
+        var refused = await Lab.FailureOfAsync("RefreshInstances");
 
-        Assert.Contains("not deployed", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("./build.sh Deploy", refused.WayOut, StringComparison.Ordinal);
+        Assert.Contains("not deployed", refused.Summary, StringComparison.Ordinal);
+        Assert.Contains(refused.Next, line => line.Contains("./build.sh Deploy", StringComparison.Ordinal));
         Assert.All((await InstancesAsync()).Values, instance => Assert.Equal("1", Version(instance)));
     }
 
-    private Task<StageRun<RolledCluster>> RefreshAsync(QuorumSettings settings) => Lab.OnClusterAsync(
-        (context, cluster) => new RefreshInstancesCommand().RollOnAsync(context, cluster), settings);
+    private Task<StageOutcome> RefreshAsync() => Lab.OutcomeOfAsync("RefreshInstances");
 
     private static string? Version(Instance instance) => instance.Tags.Find(tag => tag.Key == "aws:ec2launchtemplate:version")?.Value;
 

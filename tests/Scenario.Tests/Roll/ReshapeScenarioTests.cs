@@ -10,7 +10,7 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Lab
     [Fact]
     public async Task ThreeSlots_ToTiersAndBackWithTheRunnerKilledAtEachStep_LoseNothingAndAreNeverRed()
     {
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         using var http = await Lab.HttpAsync();
         var clients = new ExternalClients(Lab, http);
         await Lab.PutAsync("/old", """{"settings":{"index.routing.allocation.include._tier_preference":"data_warm,data_hot"}}""");

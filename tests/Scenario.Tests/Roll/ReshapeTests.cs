@@ -1,11 +1,4 @@
-using Quorum.Destroying;
-using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Roll;
-using Quorum.Roll.Back;
-using Quorum.Rotation;
 using Quorum.Scenarios.EndToEnd;
-using Quorum.Settings;
 
 namespace Quorum.Scenarios.Roll;
 
@@ -21,13 +14,11 @@ public sealed class ReshapeTests : LabScenario
 
     private static readonly string[] DataSlots = ["es-a1", "es-b1", "es-c1"], Masters = ["es-a0", "es-b0", "es-c0"];
 
-    private QuorumSettings WithDedicatedMasters => Lab.Settings.WithInfraOptions("dedicatedMasters=true");
-
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Slots_WithDedicatedMastersOnAndOffThenLargerMachines_LoseNothingAndAreNeverRed()
     {
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         using var http = await Lab.HttpAsync();
         var clients = new ExternalClients(Lab, http);
 
@@ -85,24 +76,26 @@ public sealed class ReshapeTests : LabScenario
 
     private async Task AddMastersAsync()
     {
-        await Lab.InterruptAsync(WithDedicatedMasters, "with its new roles");
-        await AssertOtherCommandsRefusedAsync(WithDedicatedMasters, "will change roles");
+        Lab.SetInfraOption("dedicatedMasters", "true");
+        await Lab.InterruptRollAsync(["Deploy"], "with its new roles");
+        await AssertOtherCommandsRefusedAsync("will change roles");
 
-        var (_, rolled) = await Lab.DeployAsync(WithDedicatedMasters);
+        var rolled = (await Lab.MustDeployAsync()).Rolled!;
 
         Assert.True(rolled.Proof?.Proved);
         Assert.Equal(["es-a0", "es-b0", "es-c0"], await VotersAsync());
         Assert.Equal(["es-a0", "es-b0", "es-c0"], rolled.After!.Infra.Slots.Where(slot => slot.Seed).Select(slot => slot.Name));
-        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync(WithDedicatedMasters));
-        Assert.Contains("The last roll changed the roles of", refused.Message, StringComparison.Ordinal);
+        var refused = await Lab.FailureOfAsync("Rollback");
+        Assert.Contains("The last roll changed the roles of", refused.Summary, StringComparison.Ordinal);
     }
 
     private async Task RemoveMastersAsync()
     {
-        await Lab.InterruptAsync(Lab.Settings, "stop es-");
-        await AssertOtherCommandsRefusedAsync(Lab.Settings, "es-a0, es-b0, es-c0 will leave");
+        Lab.SetInfraOption("dedicatedMasters", null);
+        await Lab.InterruptRollAsync(["Deploy"], "stop es-");
+        await AssertOtherCommandsRefusedAsync("es-a0, es-b0, es-c0 will leave");
 
-        var (outcomes, _) = await Lab.DeployAsync(Lab.Settings.WithInfraOptions("allow=es-a0-data"));
+        var outcomes = await Lab.MustDeployAsync("--allow", "es-a0-data");
 
         Assert.Equal(["es-a1", "es-b1", "es-c1"], await VotersAsync());
         Assert.StartsWith(
@@ -112,36 +105,27 @@ public sealed class ReshapeTests : LabScenario
 
     private async Task GrowInstancesAsync()
     {
-        var largerSettings = Lab.Settings with { NodeGroups = """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""" };
-        var plan = await Lab.PlanAsync(largerSettings);
+        Lab.Set("NodeGroups", """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""");
+        var plan = await Lab.PlanAsync();
         Assert.Contains("grow the volumes of es-a1, es-b1, es-c1 to 300 GiB", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("move es-a1, es-b1, es-c1 to m6i.2xlarge", plan.Roll, StringComparison.Ordinal);
 
-        await Lab.InterruptAsync(largerSettings, "replace the instance", item: "es-");
-        var (_, rolled) = await Lab.DeployAsync(largerSettings);
+        await Lab.InterruptRollAsync(["Deploy"], "replace the instance", item: "es-");
+        var rolled = await Lab.MustDeployAsync();
 
         Assert.True(rolled.Proof is { Proved: true, RedMoments: [] }, $"{rolled.Proof}");
         Assert.Equal(3, (await Lab.InstancesAsync("running")).Count(instance => instance.InstanceType == "m6i.2xlarge"));
-        Assert.False((await Lab.PlanAsync(largerSettings)).Changes);
+        Assert.False((await Lab.PlanAsync()).Changes);
     }
 
-    private async Task AssertOtherCommandsRefusedAsync(QuorumSettings settings, string expectedText)
+    private async Task AssertOtherCommandsRefusedAsync(string expectedText)
     {
-        using var context = new StageContext(settings, Lab.Clock);
-        var cluster = await context.ReadClusterAsync(default);
-        Assert.Contains(expectedText, Assert.Single((await cluster.StatusAsync(default)).Reshaping), StringComparison.Ordinal);
-        Func<Task>[] commands =
-        [
-            () => new RollbackCommand(EcsAlone: false).RollOnAsync(context, cluster),
-            () => new RefreshInstancesCommand().RollOnAsync(context, cluster),
-            () => new RotateSecretsCommand().RollOnAsync(context, cluster),
-            () => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context),
-            () => CommandCalls.SmokeAsync(context, cluster),
-        ];
+        Assert.Contains(expectedText, Assert.Single((await Lab.StatusAsync()).Reshaping), StringComparison.Ordinal);
+        string[] commands = ["Rollback", "RefreshInstances", "RotateSecrets", $"Destroy --confirm {Lab.ClusterName}", "Smoke"];
         foreach (var command in commands)
         {
-            var refused = await Assert.ThrowsAsync<StageException>(command);
-            Assert.Contains(expectedText, refused.Message, StringComparison.Ordinal);
+            var refused = await Lab.FailureOfAsync(command);
+            Assert.Contains(expectedText, refused.Summary, StringComparison.Ordinal);
             Assert.Equal(["Deploy"], refused.Commands()[0]);
         }
     }

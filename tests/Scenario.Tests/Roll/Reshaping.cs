@@ -1,7 +1,5 @@
 using Quorum.Deploy.Planning;
-using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Rollout;
 using Quorum.Settings;
 
 namespace Quorum.Scenarios.Roll;
@@ -13,16 +11,11 @@ internal static class Reshaping
         lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default), settings);
 
     /// <summary>Starts a deployment, and simulates Ctrl+C when a progress message contains the given words.</summary>
-    public static async Task InterruptAsync(this Lab lab, QuorumSettings settings, string phrase, string item = "reshape")
+    public static async Task InterruptRollAsync(this Lab lab, string[] command, string phrase, string item = "reshape")
     {
-        using var interrupt = new CancellationTokenSource();
-        var progress = new SynchronousProgress<StageProgress>(step =>
-        {
-            if (step.Item.StartsWith(item, StringComparison.Ordinal) && step.State.Contains(phrase, StringComparison.Ordinal))
-                interrupt.Cancel();
-        });
-        await Assert.ThrowsAsync<RollCancelledException>(
-            () => CommandCalls.DeployAsync(settings, lab.Clock, _ => { }, progress, interrupt.Token));
+        var failure = await lab.InterruptAsync(
+            command, step => step.Item.StartsWith(item, StringComparison.Ordinal) && step.State.Contains(phrase, StringComparison.Ordinal));
+        Assert.Contains("run the same command again: the roll continues where it stopped", failure.Next);
     }
 
     public static async Task PutAsync(this Lab lab, string path, string json)

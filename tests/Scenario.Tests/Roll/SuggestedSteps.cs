@@ -12,17 +12,22 @@ internal static partial class SuggestedSteps
     public static IReadOnlyList<string[]> Commands(this StageException failure, params string[] originalArgs) =>
         PrintedAdvice.AllCommands(NextCommand.For(failure.WayOut, Lab.DefaultProfile, originalArgs));
 
+    /// <returns>The arguments of each command that a failed run has suggested, except Docs commands.</returns>
+    public static IReadOnlyList<string[]> Commands(this StageOutcome failure) => PrintedAdvice.AllCommands(string.Join('\n', failure.Next));
+
     /// <summary>Runs the first printed command. It must succeed.</summary>
     public static Task<LabRun> FollowAsync(this Lab lab, StageException failure, params string[] originalArgs) =>
         lab.MustAsync(failure.Commands(originalArgs)[0]);
+
+    public static Task<LabRun> FollowAsync(this Lab lab, StageOutcome failure) => lab.MustAsync(failure.Commands()[0]);
 
     public static Task<LabRun> FollowAsync(this Lab lab, LabRun failure) =>
         lab.MustAsync(PrintedAdvice.First(failure.Output)!.Commands[0]);
 
     /// <summary>Sends the printed request to Elasticsearch.</summary>
-    public static async Task SendAsync(this Lab lab, StageException failure)
+    public static async Task SendAsync(this Lab lab, StageOutcome failure)
     {
-        var request = Assert.Single(Request().Matches(failure.WayOut));
+        var request = Assert.Single(Request().Matches(string.Join('\n', failure.Next)));
         using var http = await lab.HttpAsync();
         using var answer = await http.PutAsync(
             request.Groups["path"].Value, new StringContent(request.Groups["body"].Value, null, "application/json"));

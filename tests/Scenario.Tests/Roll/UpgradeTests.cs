@@ -1,14 +1,7 @@
 using System.Text.Json.Nodes;
-using Quorum.Deploy;
-using Quorum.Deploy.Planning;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
-using Quorum.Local;
-using Quorum.Pipeline;
-using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Scenarios.Restore;
-using Quorum.Settings;
 
 namespace Quorum.Scenarios.Roll;
 
@@ -26,8 +19,8 @@ public sealed class UpgradeTests : LabScenario
     {
         var page = new Page("docs/runbooks/failed-upgrade.md");
         var deploy = page.Take("./build.sh Deploy --profile prod");
-        var older = To(Lab, "8.16.4");
-        await Lab.DeployAsync(older);
+        string[] older = ["--elasticsearch-version", "8.16.4"];
+        await Lab.MustAsync([.. deploy, .. older]);
         var before = await Lab.TasksAsync();
         var originalDigest = await Lab.FillAsync("kept");
         IReadOnlyList<string[]> advisedCommands = [];
@@ -41,8 +34,8 @@ public sealed class UpgradeTests : LabScenario
         Assert.Contains(await logs, line => line.Text.Contains("no.such.setting", StringComparison.Ordinal));
 
         // Try to roll back. Rollback refuses as long as the new version is configured.
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.RollbackAsync());
-        Assert.Contains("an older version cannot use its data path", refused.Message);
+        var refused = await Lab.FailureOfAsync("Rollback");
+        Assert.Contains("an older version cannot use its data path", refused.Summary);
         Assert.Equal(page.Take("./build.sh Rollback --profile prod --allow-versions downgrade"), refused.Commands()[0]);
         await RollBackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
 
@@ -54,7 +47,8 @@ public sealed class UpgradeTests : LabScenario
 
         slot = await HaltAsync();
         File.WriteAllText(Lab.ConfigPath, goodConfig);
-        var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
+        await Lab.MustAsync(deploy);
+        var rolled = Lab.LastRoll;
         Assert.Equal("completed", rolled.Report!.Outcome);
         Assert.Equal([slot], rolled.Report.Sets[0]);
         Assert.Equal(4, await Lab.StartedCopiesAsync("kept"));
@@ -64,15 +58,16 @@ public sealed class UpgradeTests : LabScenario
 
         async Task<string> HaltAsync()
         {
-            var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(Lab.SettingsFor(deploy)));
-            Assert.Equal("halted", ended.Report.Outcome);
-            Assert.Contains("8.17.2", ended.Message);
+            var ended = await Lab.FailureOfAsync(deploy);
+            var roll = Lab.LastRoll.Report!;
+            Assert.Equal("halted", roll.Outcome);
+            Assert.Contains("8.17.2", ended.Summary);
             string[] remedies =
                 ["(1) either fix forward", "(2) or try to roll back", "(3) or wipe and rebuild", "(4) or restore the snapshot"];
-            Assert.All(remedies, remedy => Assert.Contains(remedy, ended.Report.WayOut));
+            Assert.All(remedies, remedy => Assert.Contains(remedy, roll.WayOut));
             Assert.Equal(deploy, ended.Commands()[0]);
             advisedCommands = ended.Commands();
-            return Assert.Single(ended.Report.Touched);
+            return Assert.Single(roll.Touched);
         }
 
         async Task WipeAsync()
@@ -83,10 +78,10 @@ public sealed class UpgradeTests : LabScenario
             var nodeIdFile = Path.Combine(Lab.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
             var oldNodeId = (string)JsonNode.Parse(File.ReadAllText(nodeIdFile))!["NodeId"]!;
 
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.WipeAsync(slot, Recovery.CancelsAt(slot, "emptied")));
+            await Lab.InterruptAtAsync([.. command[..^1], slot], slot, "emptied");
             var wiped = await Lab.WipeAsync(slot);
 
-            Assert.Contains("joined with Elasticsearch 8.16.4", wiped.Outcome.Summary);
+            Assert.Contains("joined with Elasticsearch 8.16.4", wiped.Summary);
             Assert.DoesNotContain(await (await Lab.ClientAsync()).NodesAsync(default), node => node.Id == oldNodeId);
             Assert.Equal(TasksOfOtherSlots(running), TasksOfOtherSlots(await Lab.TasksAsync()));
             Assert.Equal((HealthStatus.Green, originalDigest), ((await Lab.StatusAsync()).Health, await Lab.DigestAsync("kept")));
@@ -95,31 +90,32 @@ public sealed class UpgradeTests : LabScenario
         async Task RestoreElsewhereAsync()
         {
             var brokenConfig = File.ReadAllText(Lab.ConfigPath);
-            var restoredCluster =
-                older with { Profile = "restored", ClusterName = "quorum-restored", LocalPort = RepositoryCopy.FreePort() };
-            page.Take("./build.sh Deploy --profile restored");
+            const string profile = ".nuke/parameters.restored.json";
+            Lab.Copy.Write(profile, """{ "ClusterName": "quorum-restored", "ElasticsearchVersion": "8.16.4" }""");
+            Lab.Set("LocalPort", $"{RepositoryCopy.FreePort()}", profile);
             var command = page.Take(
                 "./build.sh RestoreData --profile restored --restore-from quorum-prod --restore-snapshot quorum-before-8.17.2");
             Assert.Equal(command.Select(word => word.Replace("prod", "test")), advisedCommands.Single(each => each[0] == "RestoreData"));
             try
             {
                 File.WriteAllText(Lab.ConfigPath, goodConfig);
-                await Lab.DeployAsync(restoredCluster);
-                await Lab.RestoreAsync(advisedCommands.Single(each => each[0] == "RestoreData"), restoredCluster);
-                await Lab.SmokeAsync(restoredCluster);
-                Assert.Equal(originalDigest, await Lab.DigestAsync("kept", restoredCluster));
+                await Lab.MustAsync(page.Take("./build.sh Deploy --profile restored"));
+                await Lab.MustAsync(advisedCommands.Single(each => each[0] == "RestoreData"));
+                await Lab.MustAsync("Smoke --profile restored");
+                Assert.Equal(originalDigest, await Lab.DigestAsync("kept"));
             }
             finally
             {
-                await new LocalDownCommand(Forget: true).RunOnAsync(restoredCluster, Lab.Clock);
+                await Lab.MustAsync("LocalDown --forget --profile restored");
+                // The lab keeps the profile that was named last.
+                await Lab.MustAsync($"LocalUp --profile {Lab.DefaultProfile}");
                 File.WriteAllText(Lab.ConfigPath, brokenConfig);
             }
         }
 
         async Task RollBackAsync(string command)
         {
-            var pageSettings = Lab.SettingsFor(page.Take(command));
-            await Lab.RollbackAsync(older with { AllowVersions = pageSettings.AllowVersions, SkipRules = pageSettings.SkipRules });
+            await Lab.MustAsync([.. page.Take(command), .. older]);
             await Lab.UntilAsync(status => Lab.Slot(status, slot).InCluster);
         }
     }
@@ -129,31 +125,29 @@ public sealed class UpgradeTests : LabScenario
     [FromNothing]
     public async Task NewMajor_WithAnIndexTooOldForIt_IsRefusedBeforeAnythingStopsAndRollsOnceTheIndexIsReadOnly()
     {
-        await Lab.DeployAsync(To(Lab, "7.17.29"));
+        await Lab.MustAsync("Deploy --elasticsearch-version 7.17.29");
         await Lab.CreateIndexAsync("logs-2021");
-        await Lab.DeployAsync(To(Lab, "8.19.26"));
+        await Lab.MustAsync("Deploy --elasticsearch-version 8.19.26");
         var before = await Lab.TasksAsync();
-        var next = To(Lab, "9.5.7");
+        Lab.Set("ElasticsearchVersion", "9.5.7");
 
         // The preview runs the same checks as the deployment.
-        var preview = await Assert.ThrowsAsync<StageException>(
-            () => Lab.OnClusterAsync((context, _) => new RollServiceCommand().PreviewOnAsync(context), next));
-        var plan = await Lab.OnClusterAsync(
-            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), next);
-        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync(next));
+        var preview = await Lab.FailureOfAsync("Deploy --dry-run");
+        var plan = await Lab.PlanAsync();
+        var refused = await Lab.FailureOfAsync("Deploy");
 
         Assert.All(
-            [preview.Message, plan.Roll, refused.Message],
+            [preview.Summary, plan.Roll, refused.Summary],
             text => Assert.Contains("index logs-2021 was created by Elasticsearch 7.x", text));
-        Assert.Contains("PUT /<index>/_block/write", refused.WayOut);
+        Assert.Contains(refused.Next, line => line.Contains("PUT /<index>/_block/write"));
         Assert.Equal(before, await Lab.TasksAsync());
 
         using (var http = await Lab.HttpAsync())
             (await http.PutAsync("/logs-2021/_block/write", null)).EnsureSuccessStatusCode();
-        var (outcomes, rolled) = await Lab.DeployAsync(next);
+        var upgraded = await Lab.MustDeployAsync();
 
-        Assert.Equal("completed", rolled.Report!.Outcome);
-        Assert.Contains(outcomes["RollService"].Facts, fact => fact.Value == "every index is compatible with 9.x");
+        Assert.Equal("completed", upgraded.Roll!.Outcome);
+        Assert.Contains(upgraded["RollService"].Facts, fact => fact.Value == "every index is compatible with 9.x");
         Assert.Equal(2, await Lab.StartedCopiesAsync("logs-2021"));
     }
 
@@ -161,18 +155,10 @@ public sealed class UpgradeTests : LabScenario
     [FromNothing]
     public async Task Preview_VersionWithAKnownProblem_IsRefusedAsByDeployAlsoWhenTheEmbeddedAwsIsDown()
     {
-        using var context = new StageContext(To(Lab, "9.5.4"), Lab.Clock);
+        var refused = await Lab.FailureOfAsync("BuildImage --dry-run --elasticsearch-version 9.5.4");
 
-        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().PreviewOnAsync(context));
-
-        Assert.Contains("time-series-divergence-9.5", refused.Message);
+        Assert.Contains("time-series-divergence-9.5", refused.Summary);
     }
-
-    internal static QuorumSettings To(Lab lab, string version) => lab.Settings with
-    {
-        ElasticsearchVersion = version,
-        BaseImage = $"docker.elastic.co/elasticsearch/elasticsearch:{version}",
-    };
 
     private static bool IsPrimary(ShardCopy copy) => copy is { Index: "kept", Primary: true, State: ShardState.Started };
 }

@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using Quorum.Access;
 using Quorum.Aws;
 using Quorum.Foundation;
-using Quorum.Rotation;
 using Quorum.Secrets;
 
 namespace Quorum.Scenarios.Rotation;
@@ -19,7 +18,7 @@ public sealed class SecurityTests : LabScenario
     [FromNothing]
     public async Task Node_AskedByTheWrongOnes_RefusesInElasticsearchsWords()
     {
-        var (first, _) = await Lab.DeployAsync();
+        var first = await Lab.MustDeployAsync();
         Assert.Contains(first["ProvisionInfra"].Facts, fact => fact is { Key: "security", Value: "TLS and users" });
         // Roll and smoke test had every right they asked for: what is refused would only be noted there as not read.
         var log = Path.Combine(Lab.Settings.LocalFolder, "log.txt");
@@ -79,10 +78,10 @@ public sealed class SecurityTests : LabScenario
         var store = new SecretStore(aws.Ssm, new Redaction());
         await store.WriteSecretAsync($"{names.Keystore}/s3.client.other.secret_key", secret, overwrite: false, default);
 
-        var (outcomes, rolled) = await Lab.DeployAsync();
+        var outcomes = await Lab.MustDeployAsync();
 
         Assert.Equal((StageResult.Unchanged, StageResult.Changed), (outcomes["PushToEcr"].Result, outcomes["RollService"].Result));
-        Assert.Equal(3, rolled.Report!.Touched.Count);
+        Assert.Equal(3, outcomes.Roll!.Touched.Count);
         foreach (var revision in (await Lab.TasksAsync()).Select(task => task.Split(' ')[^1]))
         {
             var definition = (await aws.Ecs.DescribeTaskDefinitionAsync(new() { TaskDefinition = revision })).TaskDefinition;
@@ -99,8 +98,8 @@ public sealed class SecurityTests : LabScenario
     public async Task RotateSecrets_EndedAgainAndAgain_GoesOnAndNobodyIsEverLockedOut()
     {
         var page = new Page("docs/guides/secrets.md#Rotation");
-        var direct = Lab.SettingsFor(page.Take("./build.sh RotateSecrets"));
-        var ssm = direct with { Access = "ssm" };
+        var direct = page.Take("./build.sh RotateSecrets");
+        string[] ssm = [.. direct, "--cluster-access", "ssm"];
         var before = (Smoke: await LoginAsync(ClusterUse.Smoke), Admin: await LoginAsync(ClusterUse.Admin));
         var nodes = (await Lab.ClientAsync()).Nodes;
         using var end = new CancellationTokenSource();
@@ -111,18 +110,16 @@ public sealed class SecurityTests : LabScenario
         // Ended after the passwords, in the middle of roll 1, and in the middle of roll 2; then to the end.
         foreach (var (mark, way) in new[] { ("passwords: rotated", ssm), ("roll 1", ssm), ("roll 2", direct) })
         {
-            using var interrupt = new CancellationTokenSource();
             var seen = false;
-            await Assert.ThrowsAnyAsync<Exception>(() => RotateAsync(way, interrupt.Token, step =>
+            await Lab.InterruptAsync(way, step =>
             {
                 seen |= $"{step.Item}: {step.State}".Contains(mark, StringComparison.Ordinal);
-                if (seen && (mark.StartsWith("passwords", StringComparison.Ordinal) || step.State.EndsWith(
-                    "rejoined and recovered", StringComparison.Ordinal)))
-                    interrupt.Cancel();
-            }));
+                return seen && (mark.StartsWith("passwords", StringComparison.Ordinal)
+                    || step.State.EndsWith("rejoined and recovered", StringComparison.Ordinal));
+            });
             Assert.True(seen, mark);
         }
-        var rotated = await RotateAsync(direct, default, _ => { });
+        var rotated = await Lab.OutcomeOfAsync(direct);
         await end.CancelAsync();
         await watching;
 
@@ -144,21 +141,14 @@ public sealed class SecurityTests : LabScenario
 
         // A rotation is no deployment, and its former certificates do not exist any more.
         var tasks = await Lab.TasksAsync();
-        var back = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync());
-        Assert.Contains("new certificates and new instances are not rolled back", back.Message, StringComparison.Ordinal);
+        var back = await Lab.FailureOfAsync("Rollback");
+        Assert.Contains("new certificates and new instances are not rolled back", back.Summary, StringComparison.Ordinal);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
-        await Lab.SmokeAsync(direct);
-        var (again, _) = await Lab.DeployAsync();
-        Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+        await Lab.MustAsync("Smoke");
+        var again = await Lab.MustDeployAsync();
+        Assert.All(again.Outcomes, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Empty(page.NotRun);
-
-        async Task<StageOutcome> RotateAsync(
-            Settings.QuorumSettings settings, CancellationToken cancellation, Action<StageProgress> watch) =>
-            (await Lab.OnClusterAsync(
-                (context, cluster) => new RotateSecretsCommand().RollOnAsync(
-                    context, cluster, new SynchronousProgress<StageProgress>(watch), cancellation: cancellation),
-                settings)).Outcome;
 
         async Task WatchAsync()
         {
@@ -195,15 +185,15 @@ public sealed class SecurityTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WithSecurityOff_SaysSoAndRunsPlain()
     {
-        var (outcomes, _) = await Lab.DeployAsync(Lab.Settings with { Security = "off" });
+        var outcomes = await Lab.MustDeployAsync("--cluster-security", "off");
         Assert.StartsWith("none: switched off by ClusterSecurity", Security(outcomes));
         Assert.Null(await Lab.LoginAsync(ClusterUse.Smoke));
         // The cluster that has formed without stays without, and it is said.
-        var (again, _) = await Lab.DeployAsync();
+        var again = await Lab.MustDeployAsync();
         Assert.Contains("formed without TLS", Security(again));
         Assert.Equal(StageResult.Unchanged, again["RollService"].Result);
 
-        static string Security(IReadOnlyDictionary<string, StageOutcome> outcomes) =>
+        static string Security(DeployRun outcomes) =>
             outcomes["ProvisionInfra"].Facts.Single(fact => fact.Key == "security").Value;
     }
 

@@ -1,14 +1,8 @@
 using Quorum.Aws;
-using Quorum.Destroying;
 using Quorum.Foundation;
-using Quorum.Local;
-using Quorum.Restore;
-using Quorum.Roll;
 using Quorum.Rollout;
-using Quorum.Rotation;
 using Quorum.Scenarios.Roll;
 using Quorum.Secrets;
-using Quorum.Verification;
 
 namespace Quorum.Scenarios.Running;
 
@@ -20,34 +14,26 @@ public sealed class AdviceTests : LabScenario
     [FromNothing]
     public async Task Newcomer_WhoOnlyFollowsWhatIsPrinted_GetsAClusterAndIsRidOfItAgain()
     {
-        await UpAsync("simulated");
+        await Lab.MustAsync("LocalUp");
         await Lab.FollowAsync(await ExpectRefusalAsync("Nothing is provisioned", Lab.StatusAsync));
-        var notDeployedError = await ExpectRefusalAsync("is not deployed", RefreshAsync);
-        Assert.Equal(notDeployedError.Commands(), (await ExpectRefusalAsync("No slot is running yet", () => RotateAsync(Lab))).Commands());
+        var notDeployedError = await ExpectRefusalAsync("is not deployed", "RefreshInstances");
+        Assert.Equal(notDeployedError.Commands(), (await ExpectRefusalAsync("No slot is running yet", "RotateSecrets")).Commands());
         await Lab.FollowAsync(notDeployedError);
-        await RefreshAsync();
+        await Lab.MustAsync("RefreshInstances");
 
-        var plan = await Lab.FollowAsync(await ExpectRefusalAsync("nothing to roll back", () => Lab.RollbackAsync()));
+        var plan = await Lab.FollowAsync(await ExpectRefusalAsync("nothing to roll back", "Rollback"));
         Assert.Contains("nothing to build or push", plan.Output, StringComparison.Ordinal);
 
-        await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
+        await Lab.MustAsync("LocalDown");
         await Lab.FollowAsync(await ExpectRefusalAsync("is not running", Lab.StatusAsync));
-        var runtimeRefusal = await ExpectRefusalAsync("LocalRuntime = containers", () => UpAsync("containers"));
-        string[] arguments = ["LocalUp", "--local-runtime", "containers"];
-        await Lab.FollowAsync(runtimeRefusal, arguments);
+        var runtimeRefusal = await ExpectRefusalAsync("LocalRuntime = containers", "LocalUp --local-runtime containers");
+        await Lab.FollowAsync(runtimeRefusal);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
 
-        await Lab.FollowAsync(await ExpectRefusalAsync("Nothing was deleted", () => Lab.OnClusterAsync(
-            (context, _) => new DestroyCommand(null, Confirm: "no").RunOnAsync(context))), "Destroy");
+        await Lab.FollowAsync(await ExpectRefusalAsync("Nothing was deleted", "Destroy --confirm no"));
         Assert.Empty(await Lab.InstancesAsync("running"));
-        await Lab.MustAsync(runtimeRefusal.Commands(arguments)[1]);
+        await Lab.MustAsync(runtimeRefusal.Commands()[1]);
         Assert.False(Directory.Exists(Lab.Copy.LocalFolder));
-
-        Task UpAsync(string localRuntime) =>
-            new LocalUpCommand().RunOnAsync(Lab.Settings with { LocalRuntime = localRuntime }, Lab.Clock);
-
-        Task RefreshAsync() =>
-            Lab.OnClusterAsync((context, cluster) => new RefreshInstancesCommand().RollOnAsync(context, cluster));
     }
 
     [Theory]
@@ -59,18 +45,16 @@ public sealed class AdviceTests : LabScenario
         var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(Lab.Settings.ParameterPath, default);
         await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
 
-        var refusal = await ExpectRefusalAsync(name, CheckAsync);
-        Assert.Equal(refusal.Commands()[0], (await ExpectRefusalAsync("is missing", () => RotateAsync(Lab))).Commands()[0]);
+        // A missing CA already stops the reading of the status, but only Verify misses a node's key.
+        var advice = name == "ca-certificate"
+            ? (await ExpectRefusalAsync(name, Lab.StatusAsync)).Commands()[0]
+            : (await ExpectRefusalAsync(name, "Verify")).Commands()[0];
+        Assert.Equal(advice, (await ExpectRefusalAsync("is missing", "RotateSecrets")).Commands()[0]);
 
-        await Lab.FollowAsync(refusal);
+        await Lab.MustAsync(advice);
 
-        await CheckAsync();
-
-        async Task CheckAsync()
-        {
-            await Lab.StatusAsync();
-            await Lab.OnClusterAsync((context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
-        }
+        await Lab.StatusAsync();
+        await Lab.MustAsync("Verify");
     }
 
     [Fact]
@@ -85,7 +69,7 @@ public sealed class AdviceTests : LabScenario
         await aws.Ssm.DeleteParameterAsync(new() { Name = name });
         await Lab.FollowAsync(refused);
 
-        await Lab.SmokeAsync();
+        await Lab.MustAsync("Smoke");
     }
 
     [Fact]
@@ -94,8 +78,8 @@ public sealed class AdviceTests : LabScenario
         const string file = ".nuke/temp/local/local/applied-graph.json";
         var tasks = await Lab.TasksAsync();
         File.WriteAllText(Lab.PathOf(file), "{");
-        var refused = await ExpectRefusalAsync("stack's resources cannot be read", () => Lab.DeployAsync());
-        Assert.Contains($"delete {file}", refused.WayOut.Replace("<profile>", "local"), StringComparison.Ordinal);
+        var refused = await ExpectRefusalAsync("stack's resources cannot be read", "Deploy");
+        Assert.Contains(refused.Next, line => line.Replace("<profile>", "local").Contains($"delete {file}", StringComparison.Ordinal));
 
         File.Delete(Lab.PathOf(file));
         await Lab.FollowAsync(refused);
@@ -109,12 +93,13 @@ public sealed class AdviceTests : LabScenario
     {
         var (before, originalConfig) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
         Lab.ConfigureRecovery("61mb");
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         var client = await Lab.ClientAsync();
         await client.CreateIndexAsync("single", shards: 3, replicas: 0, default);
-        var halted = await Assert.ThrowsAsync<RollEndedException>(() => Lab.RollbackAsync());
+        var halted = await Lab.FailureOfAsync("Rollback");
+        Assert.Equal("halted", Lab.LastRoll.Report!.Outcome);
 
-        var run = await Lab.MustAsync(halted.Commands("Rollback")[0]);
+        var run = await Lab.MustAsync(halted.Commands()[0]);
 
         await client.DeleteIndexAsync("single", default);
         File.WriteAllText(Lab.ConfigPath, originalConfig);
@@ -125,17 +110,18 @@ public sealed class AdviceTests : LabScenario
     [Fact]
     public async Task Security_SwitchedOff_FirstAdviceKeepsTheCluster()
     {
-        string[] arguments = ["Deploy", "--cluster-security", "off"];
         var tasks = await Lab.TasksAsync();
-        await Lab.FollowAsync(await ExpectRefusalAsync("formed with TLS", () => Lab.DeployAsync(Lab.SettingsFor(arguments))), arguments);
+        await Lab.FollowAsync(await ExpectRefusalAsync("formed with TLS", "Deploy --cluster-security off"));
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 
     [Fact]
     public async Task Curl_ForbiddenPath_SuggestsAValidRequest()
     {
-        var refused = await ExpectRefusalAsync(
-            "403", () => Lab.OnClusterAsync((_, cluster) => CommandCalls.CurlAsync(cluster, "/books/_search")));
+        var refused = await Lab.RunAsync("Curl /books/_search");
+
+        Assert.False(refused.Succeeded);
+        Assert.Contains("403", refused.Output, StringComparison.Ordinal);
         Assert.Contains("es-a1", (await Lab.FollowAsync(refused)).Output, StringComparison.Ordinal);
     }
 
@@ -143,11 +129,8 @@ public sealed class AdviceTests : LabScenario
     public async Task RestoreDrill_OfAnIndexThatNoSnapshotHas_PassesAfterThePrintedCommand()
     {
         await Lab.CreateIndexAsync("late");
-        await Lab.FollowAsync(await ExpectRefusalAsync("napshot", DrillAsync));
-        await DrillAsync();
-
-        Task DrillAsync() =>
-            Lab.OnClusterAsync((context, cluster) => new RestoreDrillCommand("late").RunOnAsync(context, cluster));
+        await Lab.FollowAsync(await ExpectRefusalAsync("napshot", "RestoreDrill --drill-index late"));
+        await Lab.MustAsync("RestoreDrill --drill-index late");
     }
 
     [Fact]
@@ -163,7 +146,7 @@ public sealed class AdviceTests : LabScenario
 
         await Lab.FollowAsync(refused);
 
-        await Lab.SmokeAsync();
+        await Lab.MustAsync("Smoke");
     }
 
     [Fact]
@@ -187,14 +170,18 @@ public sealed class AdviceTests : LabScenario
         await aws.Ecs.UpdateServiceAsync(new() { Cluster = "quorum-test", Service = "es-c1", DesiredCount = 0 });
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
 
-        var failed = await ExpectRefusalAsync("es-c1", () => Lab.SmokeAsync());
+        var failed = await ExpectRefusalAsync("es-c1", "Smoke");
         foreach (var command in failed.Commands().DistinctBy(command => command[0])) await Lab.MustAsync(command);
 
-        await Lab.SmokeAsync();
+        await Lab.MustAsync("Smoke");
     }
 
-    private static Task RotateAsync(Lab lab) =>
-        lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
+    private async Task<StageOutcome> ExpectRefusalAsync(string phrase, string command)
+    {
+        var refused = await Lab.FailureOfAsync(command);
+        Assert.Contains(phrase, refused.Summary, StringComparison.Ordinal);
+        return refused;
+    }
 
     private static async Task<StageException> ExpectRefusalAsync(string phrase, Func<Task> command)
     {

@@ -2,11 +2,9 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
-using Quorum.Drills;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
-using Quorum.Rotation;
 
 namespace Quorum.Scenarios.Running;
 
@@ -56,8 +54,8 @@ public sealed class OneAtATimeTests : LabScenario
         Assert.IsType<RollLockedException>(refusal);
 
         async Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => target == "Drill"
-            ? (await new DrillCommand("node", null, WriteProbe: true).RunOnAsync(context, cluster)).Outcome
-            : (await new RotateSecretsCommand().RollOnAsync(context, cluster)).Outcome;
+            ? (await new Drill(context, "node", null).RunAsync(cluster, Lab.SilentProgress, default)).Outcome
+            : (await new RotateSecrets(context, cluster).RunAsync(Lab.SilentProgress, default)).Outcome;
     }
 
     [Fact]

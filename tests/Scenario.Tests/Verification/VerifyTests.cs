@@ -2,10 +2,6 @@ using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
-using Quorum.Deploy;
-using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Verification;
 using Task = System.Threading.Tasks.Task;
@@ -20,7 +16,7 @@ public sealed class VerifyTests : LabScenario
     public async Task Verify_OneFaultAfterTheOther_FailsExactlyItsCheck()
     {
         // Another test may have taken the bastion with the whole cluster.
-        await Lab.DeployAsync();
+        await Lab.MustAsync("Deploy");
         using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var whole = await VerifyAsync();
         Assert.Empty(Failed(whole));
@@ -38,13 +34,13 @@ public sealed class VerifyTests : LabScenario
         await aws.Ssm.PutParameterAsync(
             new PutParameterRequest { Name = name, Value = kept.Value, Type = kept.Type, Tier = ParameterTier.IntelligentTiering });
 
-        Assert.Equal(["account"], Failed(await VerifyAsync(Lab.Settings with { AccountId = "111111111111" })));
-        Assert.Equal(["version-step"], Failed(await VerifyAsync(Lab.Settings with { ElasticsearchVersion = "8.16.6" })));
+        Assert.Equal(["account"], Failed(await VerifyAsync("--deploy-account 111111111111")));
+        Assert.Equal(["version-step"], Failed(await VerifyAsync("--elasticsearch-version 8.16.6")));
 
         await Lab.SetZonesAvailableAsync(false, "abc");
         await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
         Assert.Equal(Verdict.Skip, (await VerifyAsync()).Checks.Single(check => check.Name == "bastion").Verdict);
-        var ssm = Lab.Settings with { Access = "ssm" };
+        const string ssm = "--cluster-access ssm";
         Assert.Contains("(acting as the bastion)", (await VerifyAsync(ssm)).Checks.Single(check => check.Name == "bastion").Evidence);
         await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
         Assert.Contains("bastion", Failed(await VerifyAsync(ssm)));
@@ -55,25 +51,15 @@ public sealed class VerifyTests : LabScenario
 
     private async Task SilentClusterKeepsItsSlotsAsync()
     {
-        using var context = new StageContext(
-            Lab.Settings.WithInfraOptions("zoneLetters=a,d,e;allow=es-b1-data+es-c1-data"), Lab.Clock);
-        var refused = await Assert.ThrowsAsync<StageException>(() => new ProvisionInfraCommand().RunOnAsync(context));
-        Assert.Contains("volumes of es-b1, es-c1, and the cluster could not be queried to check whether that is safe", refused.Message);
+        var refused = await Lab.FailureOfAsync("ProvisionInfra --infra-options zoneLetters=a,d,e --allow es-b1-data+es-c1-data");
+        Assert.Contains("volumes of es-b1, es-c1, and the cluster could not be queried to check whether that is safe", refused.Summary);
     }
 
     private static IEnumerable<string> Failed(VerifyResult result) => result.Names(Verdict.Fail);
 
-    private async Task<VerifyResult> VerifyAsync(QuorumSettings? settings = null)
+    private async Task<VerifyResult> VerifyAsync(string options = "")
     {
-        try
-        {
-            var verified = await Lab.OnClusterAsync(
-                (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster), settings);
-            return verified.Value;
-        }
-        catch (StageException failed) when (failed.Evidence is VerifyResult result)
-        {
-            return result;
-        }
+        var run = await Lab.RunAsync($"Verify {options}");
+        return Lab.LastResults.Of<VerifyResult>() ?? throw new GuaranteeViolatedException($"Verify has no result: {run.Output}");
     }
 }
