@@ -6,8 +6,8 @@ namespace Quorum.Scenarios;
 /// <summary>Lets a scenario react to the progress lines of a run. A run prints such a line whenever an item's state changes.</summary>
 internal static partial class PrintedProgress
 {
-    /// <summary>Matches a line such as <c>12:00:05 es-a1: stopping (3 s left)</c>, without the details in parentheses.</summary>
-    [GeneratedRegex(@"(?m)^\d\d:\d\d:\d\d (?<item>.+?): (?<state>.*?)( \(.*\))?\r?$")]
+    /// <summary>Matches a line such as <c>12:00:05 es-a1: stopping 33 % (3 s left)</c>. The state excludes the last two parts.</summary>
+    [GeneratedRegex(@"(?m)^\d\d:\d\d:\d\d (?<item>.+?): (?<state>.*?)( \d+ %)?( \(.*\))?\r?$")]
     private static partial Regex ProgressLine { get; }
 
     public static IEnumerable<StageProgress> In(string printed) =>
