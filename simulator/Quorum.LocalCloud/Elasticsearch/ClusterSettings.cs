@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using Quorum.Declarations.Known;
 using Quorum.Images.Config;
+using Quorum.Input.Values;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Declarations.Known;
+using Quorum.Input.Values;
 using Quorum.Models.Elasticsearch;
 using static Quorum.LocalCloud.Elasticsearch.Definitions;
 

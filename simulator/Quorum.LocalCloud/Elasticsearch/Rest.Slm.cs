@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
+using Quorum.Input.Values;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;

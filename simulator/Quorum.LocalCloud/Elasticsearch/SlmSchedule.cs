@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
+using Quorum.Input.Values;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Models.Elasticsearch;
 

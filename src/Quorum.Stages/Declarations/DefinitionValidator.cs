@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Quorum.Declarations.Checks;
 using Quorum.Declarations.Known;
 using Quorum.Foundation;
+using Quorum.Input.Values;
 using Quorum.Secrets;
 
 namespace Quorum.Declarations;

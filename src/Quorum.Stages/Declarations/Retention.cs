@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
-using Quorum.Declarations.Known;
 using Quorum.Elasticsearch;
+using Quorum.Input.Values;
 using Quorum.Snapshots;
 
 namespace Quorum.Declarations;

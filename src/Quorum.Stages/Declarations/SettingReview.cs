@@ -1,8 +1,8 @@
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
 using Quorum.Foundation;
 using Quorum.Images.Config;
+using Quorum.Input.Values;
 
 namespace Quorum.Declarations;
 

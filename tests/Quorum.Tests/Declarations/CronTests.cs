@@ -1,5 +1,5 @@
 using System.Globalization;
-using Quorum.Declarations.Known;
+using Quorum.Input.Values;
 
 namespace Quorum.Tests.Declarations;
 

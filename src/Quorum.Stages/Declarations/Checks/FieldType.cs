@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
 using Quorum.Foundation;
+using Quorum.Input.Values;
 
 namespace Quorum.Declarations.Checks;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
 using Quorum.Foundation;
+using Quorum.Input.Values;
 
 namespace Quorum.Declarations.Checks;
 

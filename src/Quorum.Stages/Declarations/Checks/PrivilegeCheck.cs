@@ -1,5 +1,6 @@
 using Quorum.Declarations.Known;
 using Quorum.Foundation;
+using Quorum.Input.Values;
 
 namespace Quorum.Declarations.Checks;
 

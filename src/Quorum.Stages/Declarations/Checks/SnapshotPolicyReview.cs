@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Declarations.Known;
 using Quorum.Foundation;
+using Quorum.Input.Values;
 
 namespace Quorum.Declarations.Checks;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Declarations.Known;
 using Quorum.Elasticsearch;
+using Quorum.Input.Values;
 
 namespace Quorum.Declarations.Checks;
 

@@ -1,5 +1,5 @@
-using Quorum.Declarations.Known;
 using Quorum.Foundation;
+using Quorum.Input.Values;
 
 namespace Quorum.Declarations.Checks;
 

@@ -1,3 +1,5 @@
+using Quorum.Input.Values;
+
 namespace Quorum.Declarations.Known;
 
 /// <summary>The named privileges of a version of Elasticsearch.</summary>

@@ -6,8 +6,8 @@ using Quorum.Declarations.Simulation;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
-using stages::Quorum.Declarations.Known;
 using stages::Quorum.Images.Config;
+using stages::Quorum.Input.Values;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Verdicts;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Quorum.Declarations.Known;
+namespace Quorum.Input.Values;
 
 /// <summary>Parses values with units as Elasticsearch does. Each method returns null for a value that Elasticsearch rejects.</summary>
 internal static partial class EsValue

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Quorum.Declarations.Known;
+namespace Quorum.Input.Values;
 
 /// <summary>
 /// The schedule of a snapshot policy: a cron expression that begins with the seconds, in UTC, or a time span.

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Quorum.Declarations.Known;
+namespace Quorum.Input.Values;
 
 /// <summary>The values that a setting accepts.</summary>
 /// <param name="specWords">The setting's name, followed by its type. A numeric type is followed by its minimum and maximum, where * means

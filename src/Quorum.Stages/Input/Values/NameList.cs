@@ -1,4 +1,4 @@
-namespace Quorum.Declarations.Known;
+namespace Quorum.Input.Values;
 
 /// <summary>
 /// The setting names or privilege names of one Elasticsearch version. The tool in <c>workshop/known-settings</c> extracts them from

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using Quorum.Input.Settings;
 
-namespace Quorum.Declarations.Known;
+namespace Quorum.Input.Values;
 
 /// <summary>The dynamic cluster settings of an Elasticsearch version, and the values that they accept.</summary>
 internal sealed class ChangeableSettings
