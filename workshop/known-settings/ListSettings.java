@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import org.elasticsearch.common.settings.ClusterSettings;
 import org.elasticsearch.common.settings.IndexScopedSettings;
 import org.elasticsearch.common.settings.Setting;
@@ -19,12 +20,24 @@ import org.elasticsearch.threadpool.ThreadPool;
 
 /**
  * Lists the settings that the jars on the class path declare: those of a node, those of an index, and those of either that can change.
- * It also lists the values that each changeable cluster setting takes, and the privileges if the jars have security.
+ * It also lists the values that each changeable cluster setting and the common static settings take, and the privileges if the jars have
+ * security.
  * Arguments: the folder to write to, then the jars of the modules.
  */
 class ListSettings {
     static final TreeSet<String> names = new TreeSet<>(), ofIndices = new TreeSet<>(), dynamic = new TreeSet<>();
-    static final TreeMap<String, String> changeable = new TreeMap<>();
+    static final TreeMap<String, String> changeable = new TreeMap<>(), commonStatic = new TreeMap<>();
+
+    /**
+     * The static settings that people commonly put into elasticsearch.yml. Leave out a setting whose limits depend on the machine, such as
+     * the size of a thread pool, and one that Quorum's task definitions override.
+     */
+    static final Pattern COMMON_STATIC = Pattern.compile(String.join("|",
+        "bootstrap\\.memory_lock", "node\\.store\\.allow_mmap", "gateway\\..*", "discovery\\.initial_state_timeout",
+        "cluster\\.(fault_detection|publish)\\..*", "thread_pool\\..*\\.queue_size", "transport\\.(connect_timeout|ping_schedule)",
+        "http\\.(compression.*|cors\\..*|detailed_errors\\..*|max_.*|read_timeout)",
+        "indices\\.(breaker|fielddata|memory|queries|query|requests)\\..*",
+        "xpack\\.(ml|monitoring\\.templates|security\\.(audit|authc\\.(api_key|token))|watcher)\\.enabled"));
 
     public static void main(String[] arguments) throws Exception {
         try {
@@ -41,6 +54,7 @@ class ListSettings {
         Files.write(Path.of(arguments[0], "index"), ofIndices);
         Files.write(Path.of(arguments[0], "dynamic"), dynamic);
         Files.write(Path.of(arguments[0], "changeable"), changeable.values());
+        Files.write(Path.of(arguments[0], "static"), commonStatic.values().stream().filter(line -> line.contains(" ")).toList());
         writePrivileges(Path.of(arguments[0], "privileges"));
         System.exit(0); // the thread pool's threads would keep the program alive
     }
@@ -50,7 +64,10 @@ class ListSettings {
         if (setting.hasNodeScope()) names.add(name);
         if (setting.hasIndexScope()) ofIndices.add(name);
         if (setting.isDynamic()) dynamic.add(name);
-        if (setting.isDynamic() && setting.hasNodeScope()) changeable.put(name, (name + " " + new Values(setting).form()).trim());
+        if (!setting.hasNodeScope() || !(setting.isDynamic() || COMMON_STATIC.matcher(name).matches())) return;
+
+        var list = setting.isDynamic() ? changeable : commonStatic;
+        list.put(name, (name + " " + new Values(setting).form()).trim());
     }
 
     static void writePrivileges(Path file) throws Exception {

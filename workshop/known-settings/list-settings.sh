@@ -1,7 +1,8 @@
 #!/bin/bash
 # Lists the settings of an unpacked Elasticsearch for the checks of the image and of cluster/. Needs a JDK that can run that version.
-#   list-settings.sh ELASTICSEARCH_HOME FOLDER     writes <major>.<minor>.txt, changeable-<major>.<minor>.txt and, if the jars have security,
-#                                                  privileges-<major>.<minor>.txt into FOLDER, and adds to its index.txt and dynamic.txt
+#   list-settings.sh ELASTICSEARCH_HOME FOLDER     writes <major>.<minor>.txt, changeable-<major>.<minor>.txt, static-<major>.<minor>.txt
+#                                                  and, if the jars have security, privileges-<major>.<minor>.txt into FOLDER, and adds to
+#                                                  its index.txt and dynamic.txt
 set -euo pipefail
 shopt -s nullglob
 
@@ -17,7 +18,7 @@ trap 'rm -rf "$names"' EXIT
 java -cp "$1/lib/*:$(IFS=:; echo "${modules[*]}")" "$(dirname "$0")/ListSettings.java" "$names" "${modules[@]}"
 header="# Written by list-settings.sh from the jars of Elasticsearch $version. Do not edit."
 { echo "$header"; cat "$names/node"; } >"$2/${version%.*}.txt"
-for list in changeable privileges; do
+for list in changeable static privileges; do
   [[ ! -e $names/$list ]] || { echo "$header"; cat "$names/$list"; } >"$2/$list-${version%.*}.txt"
 done
 for list in index dynamic; do

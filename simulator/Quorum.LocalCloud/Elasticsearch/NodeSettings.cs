@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Images.Config;
+using Quorum.Input.Values;
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 using YamlDotNet.Core;
@@ -49,6 +50,7 @@ public static partial class NodeSettings
         if (!ElasticsearchVersion.TryParse(versionText, out var version))
             error ??= $"the image's label {VersionLabel} is not an Elasticsearch version: {versionText}";
         foreach (var key in settings.Keys) error ??= Knows(version, key) ? null : $"unknown setting [{key}] {PleaseCheck}";
+        error ??= WrongValue(settings, version);
         error ??= WrongSecureSetting(environment, version);
         var roles = NodeRoles.All;
         if (settings.TryGetValue("node.roles", out var given))
@@ -94,6 +96,16 @@ public static partial class NodeSettings
         foreach (var kind in (string[])["disk.read", "disk.write", "network"]) settings[$"node.bandwidth.recovery.{kind}"] = bandwidth;
     }
 
+    private static string? WrongValue(SortedDictionary<string, string> settings, ElasticsearchVersion version)
+    {
+        var values = new NodeSettingValues(new(version.Major, version.Minor));
+        var errors =
+            from setting in settings
+            where values.AreCertain && values.ExpectedIfInvalid(setting.Key, setting.Value) is not null
+            select $"Failed to parse value [{setting.Value}] for setting [{setting.Key}]";
+        return errors.FirstOrDefault();
+    }
+
     // As the entry point puts them into the keystore. Their values are never looked at.
     private static string? WrongSecureSetting(SortedDictionary<string, string> environment, ElasticsearchVersion version)
     {
@@ -135,6 +147,8 @@ public static partial class NodeSettings
                 var name = prefix + ((YamlScalarNode)key).Value;
                 if (value is YamlMappingNode inner) Walk(inner, name + ".");
                 else if (value is YamlSequenceNode list) settings[name] = string.Join(",", list.Children.Select(c => Resolve($"{c}")));
+                else if (value is YamlScalarNode { Style: ScalarStyle.Plain })
+                    settings[name] = Resolve(NodeSettingValues.OfUnquoted($"{value}"));
                 else settings[name] = Resolve($"{value}");
             }
         }
@@ -148,7 +162,7 @@ public static partial class NodeSettings
         });
     }
 
-    private static string[] List(string? text) =>
+    internal static string[] List(string? text) =>
         (text ?? "")
             .Trim('[', ']')
             .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)

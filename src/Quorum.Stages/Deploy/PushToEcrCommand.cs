@@ -34,7 +34,7 @@ internal sealed record PushToEcrCommand : Command
         var (outcome, image) = await EnsurePushedAsync(run, run.Settings, built);
         var kibana = built.Kibana is null ? null : await EnsurePushedAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);
 
-        run.Results.Pushed = image with { Kibana = kibana?.Value };
+        run.Results.Pushed = image with { Kibana = kibana?.Value, HeapMiB = run.Image.Source.HeapMiB };
         return guarded.AddTo(outcome.With(account)).WithKibana(kibana?.Outcome);
     }
 

@@ -122,9 +122,21 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         // because the oldest usually matches.
         var undone = ThreeWayComparison.UndoneChanges(
             deployed, manifestOf(context.Desired), _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf));
-        return [new(
-            divergence,
-            [.. undone.Where(change => !change.Item.IsDerived && !IsFromCommandLine(change.Item)).Select(Removal.ForUndoneChange)])];
+        var unintended = undone.Where(change => !change.Item.IsDerived && !IsFromCommandLine(change.Item) && HasAnEffect(change));
+        return [new(divergence, [.. unintended.Select(Removal.ForUndoneChange)])];
+    }
+
+    /// <summary>
+    /// Returns false if undoing a recorded value changes nothing in the cluster. A heap or an attribute stays in the stack after Rollback
+    /// has taken it off the nodes, and earlier releases recorded files that no deployment reads.
+    /// </summary>
+    private bool HasAnEffect(Difference change)
+    {
+        if (!NodeItems.IsAppliedByTheNodes(change.Item)) return !FileItems.IsUnused(change.Item);
+
+        var attempts = Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts : [];
+        var possibleNodes = attempts.Append(Deployed.Nodes).Select(record.History.ManifestOf);
+        return possibleNodes.Any(nodes => nodes is null || NodeItems.HasStackValue(nodes, change.Item, change.From));
     }
 
     private bool IsDeliberateRevert(Divergence divergence)

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Images.Config;
 using Quorum.Input.Text;
@@ -9,7 +10,8 @@ namespace Quorum.Images;
 /// Validates the files that go into the image's <c>config/</c> folder, and normalizes the copies in the build context: for example, it
 /// removes byte order marks and trims the lines of JVM options. The source files are not changed.
 /// </summary>
-internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, int majorVersion, Findings findings)
+internal sealed partial class ConfigFolder(
+    ImageLayout layout, SettingsReview review, PlannedNodes nodes, int majorVersion, Findings findings)
 {
     private readonly JvmOptions _jvmOptions = new(findings);
 
@@ -21,6 +23,9 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
 
     /// <summary>The source file that provides the content of <c>config/elasticsearch.yml</c>. Messages show this path.</summary>
     public string SettingsPath { get; init; } = SettingsFile.Path;
+
+    /// <inheritdoc cref="JvmOptions.HeapMiB"/>
+    public int HeapMiB => _jvmOptions.HeapMiB;
 
     /// <summary>Returns true for <c>elasticsearch.yml</c> and for the JVM option files that Elasticsearch reads.</summary>
     public static bool IsSettingsOrJvmOptions(string name) => name == SettingsFile.Path || JvmOptions.IsOptionsFile(name);
@@ -123,8 +128,21 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         {
             if (IsInConfig(name) && ProfilesSettings.IsProfileFile(name["config/".Length..]))
                 ProfilesSettings.WarnOfMisplacedFile(path, findings);
+            WarnIfMisnamed(path, name);
+            if (Path.GetExtension(name) == ".txt")
+                PlainTextReview.Check(new(path, Head(entry)), name.Contains("synonym", StringComparison.OrdinalIgnoreCase), findings);
             CheckContent(ImageKind.Elasticsearch, entry, names, findings);
         }
+    }
+
+    private void WarnIfMisnamed(string path, string name)
+    {
+        var lookalike = LookalikeName().Match(name);
+        var rightName = lookalike.Groups["log"].Success ? "config/log4j2.properties" : SettingsFile.Path;
+        if (!lookalike.Success || name == rightName) return;
+
+        Remedy remedy = $"move its settings to {rightName}, in exactly this spelling, and delete the file";
+        findings.Warn(path, null, "Elasticsearch does not read settings from this file", remedy);
     }
 
     /// <summary>Checks a file of the Elasticsearch or Kibana image for secrets and for an invalid encoding.</summary>
@@ -177,4 +195,10 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         ".properties" or ".pem" => entry.Content.CheckUtf8().FirstNulLine is not null,
         _ => false,
     };
+
+    // A plugin may have a log4j2.properties in a folder of its own.
+    [GeneratedRegex(
+        @"^config/((.*/)?elasticsearch\.(ya?ml|json)|(?<log>log4j2?\.properties))(\.txt)?\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex LookalikeName();
 }

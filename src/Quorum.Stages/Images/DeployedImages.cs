@@ -4,6 +4,7 @@ using Amazon.SimpleSystemsManagement;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.Registry;
 using Quorum.Rollout;
@@ -49,7 +50,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
                 $"finish the roll with {Advice.Deploy}, or revert it with {Advice.Rollback}; then run this command again");
         var (image, version) = found[0];
         return image.Split('@') is [var repository, var digest]
-            ? (new PushedImage(repository, "", digest), version)
+            ? (new PushedImage(repository, "", digest) { HeapMiB = containers.Min(Revision.ImageHeapLimitOf) }, version)
             : throw new StageException(
                 $"This command needs the image's digest, but the slots' task definitions specify the image without one: {image}",
                 Advice.Deploy);

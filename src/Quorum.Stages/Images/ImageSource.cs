@@ -22,6 +22,9 @@ public sealed partial record ImageSource(
     /// <summary>The image's node attributes and files, which are used to validate the definitions in <c>cluster/</c>.</summary>
     internal NodeImage NodeImage => new(Attributes, ConfigFiles, IsConfigFileListComplete);
 
+    /// <summary>The heap that the image's JVM options set, or 0 if they set none.</summary>
+    internal int HeapMiB { get; private init; }
+
     private HashSet<string> ConfigFiles { get; init; } = [];
 
     private bool IsConfigFileListComplete { get; init; }
@@ -63,12 +66,14 @@ public sealed partial record ImageSource(
 
         var known = KnownSettings.For(version.Major, version.Minor);
         var isStock = IsStock(baseImage, dockerfile);
-        var review = new SettingsReview(known, nodes, isStock, findings);
+        var review = new SettingsReview(known, new(version.Major, version.Minor), nodes, isStock, findings);
         var config = new ConfigFolder(layout, review, nodes, version.Major, findings) { SettingsPath = ProfilesSettings.PathOf(settings) };
         context = config.Prepare(context, plugins, dockerfile.Environment);
 
         var effectiveSettings = EffectiveSetting.Of(
             config.SettingsSource, config.Settings, dockerfile.Environment, StepReview.SettingOf);
+        foreach (var setting in effectiveSettings.Where(each => each.File == BuildContext.DockerfileName)) review.CheckVariable(setting);
+
         LoginSettings.Check(effectiveSettings, version.Major, findings);
         findings.ThrowIfErrors();
 
@@ -77,6 +82,7 @@ public sealed partial record ImageSource(
         return new(context, findings.Warnings, [.. notChecked])
         {
             Attributes = new(AttributesIn(config.Settings), IsComplete: isStock),
+            HeapMiB = config.HeapMiB,
             ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
             IsConfigFileListComplete = isStock && !dockerfile.Instructions.Exists(MayAddExternalFiles),
         };

@@ -30,6 +30,23 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
         Assert.Matches($"{EditedMarker}.*{name}", deployed.Output);
     }
 
+    [Theory]
+    [InlineData("msbuild.log")]
+    [InlineData("msbuild.binlog")]
+    [InlineData("TestResults/run.trx")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Job_AfterADeploymentBesideAToolsIgnoredFile_IsNotRefused(string name)
+    {
+        File.AppendAllText(Lab.PathOf(".gitignore"), $"infra/{name}\n");
+        Lab.Copy.Write($"infra/{name}", "Build succeeded.");
+        Lab.Commit("Ignore it");
+        var deployed = await Lab.MustAsync("Deploy");
+        File.Delete(Lab.PathOf($"infra/{name}"));
+
+        await MustInJobAsync("Deploy");
+        Assert.DoesNotContain(EditedMarker, deployed.Output);
+    }
+
     [Fact]
     public async Task Deploy_ThroughALinkThatLeavesTheRepository_IsEditedAndSaysWhy()
     {

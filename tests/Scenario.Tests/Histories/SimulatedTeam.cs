@@ -4,6 +4,7 @@ using Quorum.Clients.Changes;
 using Quorum.Clients.Git;
 using Quorum.Infra;
 using Quorum.LocalCloud.Ssm;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Histories;
 
@@ -66,6 +67,19 @@ internal sealed class SimulatedTeam(Lab lab)
         SwitchTo("main");
         if (commit is not null) lab.SwitchTo(commit);
         return lab.RunInJobAsync(command);
+    }
+
+    /// <summary>Runs Deploy, and presses Ctrl+C at the first write after the one whose name has this text.</summary>
+    public async Task CancelDeployAfterAsync(string write)
+    {
+        using var ctrlC = new CancellationTokenSource();
+        var runner = new Runner { BeforeEachWrite = CancelIfDue };
+        await runner.RunAsync(async () => Assert.False((await lab.RunAsync("Deploy", ctrlC: ctrlC.Token)).Succeeded, lab.Transcript));
+
+        void CancelIfDue()
+        {
+            if (Runner.Current!.Writes is [.., var last] && last.Name.Contains(write, StringComparison.Ordinal)) ctrlC.Cancel();
+        }
     }
 
     /// <summary>

@@ -13,6 +13,9 @@ public sealed record PushedImage(string RepositoryUri, string Tag, string Digest
 
     /// <summary>Kibana's image; null when the cluster has no Kibana.</summary>
     internal PushedImage? Kibana { get; init; }
+
+    /// <summary>An upper limit for the heap that the image's JVM options set. Zero if they set none, and null if it is unknown.</summary>
+    internal int? HeapMiB { get; init; }
 }
 
 /// <summary>The profile's repository in ECR.</summary>

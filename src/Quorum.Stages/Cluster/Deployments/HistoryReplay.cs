@@ -138,7 +138,9 @@ internal static class HistoryReplay
         if (isRetry || change.Numbers.Contains(entry.Number))
             return change.WithAttempt(entry.Number) with { NeedsARetry = !entry.IsCompleted };
 
-        return entry.Steps!.Any(step => step.OutlastsARollback)
+        // A run that stopped before its first slot changed no node, but it may be the one that the user wants to undo.
+        var stoppedBeforeTheRoll = entry.StepOf(StepKind.Nodes) is { State: StepState.Planned, AppearsInHistory: true };
+        return stoppedBeforeTheRoll || entry.Steps!.Any(step => step.OutlastsARollback)
             ? change with { Later = [.. change.Later.Append(entry.Number).TakeLast(MaxLaterDeployments)] }
             : change;
     }

@@ -28,7 +28,10 @@ internal sealed record NodeChange
     /// <summary>True if the last attempt did not complete, even if it updated every node.</summary>
     public bool NeedsARetry { get; init; }
 
-    /// <summary>The history numbers of the newest later deployments that changed something which Rollback cannot undo.</summary>
+    /// <summary>
+    /// The history numbers of the newest later deployments that changed something which Rollback cannot undo, or that stopped before their
+    /// first slot.
+    /// </summary>
     public IReadOnlyList<int> Later { get; init; } = [];
 
     public DeployedPart? Before { get; init; }

@@ -27,6 +27,16 @@ internal static class NodeItems
     public static bool IsAppliedByTheNodes(Item item) =>
         item.Kind == ItemKind.GroupSetting && item.Name.Split('.')[^1] is nameof(NodeGroup.Heap) or nameof(NodeGroup.Attributes);
 
+    /// <summary>Returns whether these nodes have the value of a setting for which <see cref="IsAppliedByTheNodes"/> is true.</summary>
+    /// <param name="value">The value in the stack's manifest, or null if the setting is absent.</param>
+    public static bool HasStackValue(Manifest nodes, Item setting, string? value)
+    {
+        var parts = setting.Name.Split('.');
+        var unit = parts[^1] == nameof(NodeGroup.Heap) && value is not null ? "m" : "";
+        var nodesValue = nodes[OfGroup(ItemKind.Task, parts[^1].ToLowerInvariant(), group: parts[^2])];
+        return (nodesValue ?? "") == value + unit;
+    }
+
     private static bool HasGroupOf(Manifest nodes, Item item) => nodes[OfGroup(ItemKind.Shape, Slots, GroupOf(item))] is not null;
 
     private static string GroupOf(Item item) => item.Name.Split(' ')[^1];

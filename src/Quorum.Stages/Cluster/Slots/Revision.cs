@@ -29,9 +29,23 @@ internal sealed class Revision(TaskDefinition definition)
 
     public string? RenewalLabel => Container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.RenewalLabel);
 
+    public int? MemoryMiB => Container.Memory;
+
     private ContainerDefinition Container => TaskDefinitionSpec.ContainerOf(definition)!;
 
     private IReadOnlyDictionary<string, long> AllSecretVersions => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;
+
+    /// <summary>
+    /// Returns an upper limit for the heap that the container's image sets. Releases before 1.6.0 did not record the heap, but it must fit
+    /// the container unless the task definition overrides it.
+    /// </summary>
+    public static int ImageHeapLimitOf(ContainerDefinition container)
+    {
+        if (int.TryParse(container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.ImageHeapLabel), out var heap)) return heap;
+
+        var isOverridden = container.Environment?.Exists(variable => variable.Name == HeapVariable) == true;
+        return isOverridden ? int.MaxValue : container.Memory - 1 ?? 0;
+    }
 
     public bool HasTheContentOf(Revision other) => TaskDefinitionContent.Of(definition) == TaskDefinitionContent.Of(other.Definition);
 
@@ -78,14 +92,17 @@ internal sealed class Revision(TaskDefinition definition)
     {
         var copy = WithVariablesOf(other, name => isSameGroup && IsGroupVariable(name));
         copy.Container.Image = other.Image;
-        return copy;
+        return copy.WithLabel(TaskDefinitionSpec.ImageHeapLabel, $"{ImageHeapLimitOf(other.Container)}");
     }
 
-    /// <summary>Limits the heap to what an instance of this type can hold.</summary>
+    /// <summary>Limits the heap to what an instance of this type can hold. Call this before lowering the memory.</summary>
+    /// <returns>This revision itself if its heap fits.</returns>
     public Revision WithHeapFor(string instanceType)
     {
         var max = InstanceTypes.Find(instanceType)?.MaxHeapMiB;
-        var isTooLarge = int.TryParse(Variable(HeapVariable)?.Split("-Xmx")[^1].TrimEnd('m'), out var heap) && heap > max;
+        var isTooLarge = Variable(HeapVariable) is { } options
+            ? int.TryParse(options.Split("-Xmx")[^1].TrimEnd('m'), out var heap) && heap > max
+            : ImageHeapLimitOf(Container) >= TaskDefinitionSpec.MemoryMiB(instanceType);
         return isTooLarge ? WithVariable(HeapVariable, $"-Xms{max}m -Xmx{max}m") : this;
     }
 

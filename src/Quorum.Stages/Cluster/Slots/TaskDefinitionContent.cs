@@ -46,7 +46,7 @@ public static class TaskDefinitionContent
         bool yes => yes ? "true" : "false",
         ConstantClass constant => constant.Value,
         IDictionary<string, string> map => Join(map
-            .Where(entry => entry.Key != TaskDefinitionSpec.RestartLabel)
+            .Where(entry => entry.Key is not (TaskDefinitionSpec.RestartLabel or TaskDefinitionSpec.ImageHeapLabel))
             .Select(entry => $"{entry.Key}={entry.Value}")
             .Order(StringComparer.Ordinal)),
         // Order matters only in a command.

@@ -52,6 +52,12 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     /// <summary>Only <c>Restart</c> sets this label. It is no part of a revision's content, so no later deployment undoes it.</summary>
     internal const string RestartLabel = "quorum.restart";
 
+    /// <summary>
+    /// The label with <see cref="PushedImage.HeapMiB"/>. It is no part of a revision's content, so a node whose revision lacks it need not
+    /// restart.
+    /// </summary>
+    internal const string ImageHeapLabel = "quorum.image-heap";
+
     private const string VolumeName = "quorum-data", SnapshotVolumeName = "quorum-snapshots";
 
     /// <summary>A node flushes every shard when it stops. ECS's default of 30 s would often kill it.</summary>
@@ -170,6 +176,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     {
         var labels = new Dictionary<string, string> { [VersionLabel] = settings.ElasticsearchVersion, ["quorum.slot"] = slot.Name };
         if (secrets.Tls?.Renewal is { } renewal) labels[RenewalLabel] = renewal;
+        if (image.HeapMiB is { } heap) labels[ImageHeapLabel] = $"{heap}";
         return labels;
     }
 
@@ -249,10 +256,16 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         return environment;
     }
 
-    // The slot may still run on a smaller instance than the one that its heap was declared for.
-    private int? HeapMiB(SlotOutputs slot) => settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" } ? LocalHeapMiB
-        : slot.HeapMiB is { } declared ? Math.Min(declared, InstanceTypes.Find(slot.InstanceType)!.MaxHeapMiB)
-        : null;
+    // The slot may still run on a smaller instance than the one that the profile's or the image's heap was chosen for.
+    private int? HeapMiB(SlotOutputs slot)
+    {
+        if (settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" }) return LocalHeapMiB;
+
+        var max = InstanceTypes.Find(slot.InstanceType)!.MaxHeapMiB;
+        if (slot.HeapMiB is { } declared) return Math.Min(declared, max);
+
+        return image.HeapMiB >= MemoryMiB(slot.InstanceType) ? max : null;
+    }
 
     /// <summary>Of Elasticsearch's container on an instance of this type.</summary>
     /// <exception cref="StageException">The type is not known.</exception>

@@ -65,7 +65,10 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         StageContext context, ProvisionedCluster? cluster, PlannedImage plannedImage, CancellationToken cancellation)
     {
         var (tag, digest) = await plannedImage.FindInRegistryAsync(cancellation);
-        var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
+        var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest)
+        {
+            HeapMiB = plannedImage.Source.HeapMiB,
+        };
         try
         {
             cluster ??= await context.FindClusterAsync(cancellation);

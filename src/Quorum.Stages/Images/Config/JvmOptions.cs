@@ -20,6 +20,9 @@ internal sealed partial class JvmOptions(Findings findings)
     private Heap? _initialHeap;
     private Heap? _maxHeap;
 
+    /// <summary>The effective heap size, or 0 if no option sets one. Read this after the last file has been read.</summary>
+    public int HeapMiB => (int)(((_maxHeap ?? _initialHeap)?.Bytes ?? 0) / (1 << 20));
+
     public static bool IsOptionsFile(string path) => OptionsPathPattern().IsMatch(path);
 
     public static bool LooksLikeOptions(string path) => LookalikePathPattern().IsMatch(path);

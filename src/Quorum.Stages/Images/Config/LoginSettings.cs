@@ -3,7 +3,7 @@ using Quorum.Input.Text;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Finds settings that would make a node reject credentials that Quorum uses or has issued.</summary>
+/// <summary>Finds settings that would make a node reject credentials that Quorum uses or has issued, or need none.</summary>
 internal static class LoginSettings
 {
     private const string SecuritySetting = "xpack.security", RealmsSetting = $"{SecuritySetting}.authc.realms";
@@ -65,6 +65,9 @@ internal static class LoginSettings
         ["authc", "api_key", "enabled"] when setting.IsOff =>
             new("is false, which locks out every client that uses an API key, including Kibana's rules",
                 "delete the setting, unless nothing uses API keys"),
+        ["authc", "anonymous", "roles", ..] when setting.Value != "" => new(
+            $"gives the privileges of {setting.Value} to every request without a login, and to every user",
+            $"delete the setting, and give each client a login. To check whether such a request may write, run {Advice.Verify}"),
         ["http" or "transport", "filter", "deny", ..] => new(
             "may lock out the addresses of nodes, the bastion or the load balancer",
             "delete it; the security groups already control access to the nodes"),

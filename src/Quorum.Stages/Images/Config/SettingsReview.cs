@@ -1,14 +1,17 @@
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Input.Text;
+using Quorum.Input.Values;
 
 namespace Quorum.Images.Config;
 
 /// <summary>Decides which settings of <c>elasticsearch.yml</c> go into the image, and reports problems with the settings.</summary>
 /// <param name="isStockImage">True when the image has only the folders and variables of Elastic's own image.</param>
 internal sealed partial class SettingsReview(
-    KnownSettings knownSettings, PlannedNodes nodes, bool isStockImage, Findings findings)
+    KnownSettings knownSettings, Version version, PlannedNodes nodes, bool isStockImage, Findings findings)
 {
+    private readonly NodeSettingValues _values = new(version);
+
     private string _file = SettingsFile.Path;
 
     public bool IsStockImage => isStockImage;
@@ -29,10 +32,17 @@ internal sealed partial class SettingsReview(
         return kept;
     }
 
+    /// <summary>Checks the value of a setting that an ENV step sets. Elastic's entry point ignores an empty variable.</summary>
+    public void CheckVariable(EffectiveSetting setting)
+    {
+        if (setting.Value != "") CheckFormat(setting.File, setting.Line, setting.Name, setting.Value);
+    }
+
     private bool ReviewAndAccept(Setting setting)
     {
         var settingProblem = ManagedSettings.Check(setting, nodes)
             ?? CheckLogFolder(setting)
+            ?? CheckSharedFolders(setting)
             ?? CheckWatermark(setting)
             ?? ReindexFirewallCheck.Check(setting.Name, setting.Values, nodes.ReindexFrom);
         var isKept = settingProblem is null || settingProblem.Handling == SettingHandling.Kept;
@@ -44,6 +54,10 @@ internal sealed partial class SettingsReview(
         if (isSecret) return true;
 
         foreach (var value in setting.Values) CheckValue(setting, value);
+        if (setting.Values is not [var only]) return true;
+
+        var isUnquoted = setting.Yaml.EndsWith($": {only}", StringComparison.Ordinal);
+        CheckFormat(_file, setting.Line, setting.Name, isUnquoted ? NodeSettingValues.OfUnquoted(only) : only);
         return true;
     }
 
@@ -67,6 +81,30 @@ internal sealed partial class SettingsReview(
             SettingHandling.Refused,
             "is a folder that Elasticsearch cannot write to in the image",
             "delete the setting; the log goes to CloudWatch");
+    }
+
+    // This is no refusal, because a COPY step may create the folder, and the embedded AWS overrides path.repo.
+    private SettingProblem? CheckSharedFolders(Setting setting)
+    {
+        if (!isStockImage || setting.Name is not ("path.repo" or "path.shared_data")) return null;
+        if (!setting.Items.Any(RootOwnedFolder().IsMatch)) return null;
+
+        return new(
+            SettingHandling.Kept,
+            "names a folder that Elasticsearch cannot create. Unless the image has it, a node on AWS would not start",
+            "delete the setting; the nodes share no folder, and Quorum keeps snapshots in S3");
+    }
+
+    private void CheckFormat(string file, int line, string name, string value)
+    {
+        // A variable gets its value only later.
+        if (value.Contains('$') || _values.ExpectedIfInvalid(name, value) is not { } expected) return;
+
+        // In any other image, a RUN or ENV step or the base image may replace the value before a node reads it.
+        if (isStockImage && _values.AreCertain)
+            findings.Refuse(file, line, $"{name} has a value with which no node starts", $"write {expected}");
+        else
+            findings.Warn(file, line, $"{name} has a value with which a node will probably not start", $"write {expected}");
     }
 
     private SettingProblem? CheckWatermark(Setting setting) =>

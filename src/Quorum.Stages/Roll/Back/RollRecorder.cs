@@ -1,4 +1,3 @@
-using Quorum.Clients.Git;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.History;
@@ -32,8 +31,7 @@ internal sealed class RollRecorder(ProvisionedCluster cluster)
         {
             State = StepState.Planned,
             Actions = causes is [] ? null : causes,
-            KeepsEarlier = next.Rollback is { BlocksNodeUpdates: false }
-                && deployed.Rejections.Any(rejection => LacksFaultyCommit(rejection.Bad.Commit)),
+            KeepsEarlier = next.Rollback is { BlocksNodeUpdates: false } && new RejectedCommits(next).MayReturn(),
         };
         return await RecordAsync([SlotsStep(next), nodes], roll, cancellation);
     }
@@ -84,20 +82,5 @@ internal sealed class RollRecorder(ProvisionedCluster cluster)
     {
         if (rolled.Report is { Created.Count: > 0 and var created }) yield return $"{Words.Count(created, "slot")} started";
         if (rolled.Report is { Touched.Count: > 0 and var restarted }) yield return $"{Words.Count(restarted, "slot")} restarted";
-    }
-
-    /// <summary>
-    /// Returns true if the checkout's git history lacks the faulty commit that was rolled back, for example because the checkout is older.
-    /// Quorum must then keep blocking the faulty change, because the next deployment from an up-to-date checkout would bring it back.
-    /// </summary>
-    private bool LacksFaultyCommit(DeployedCommit? faultyCommit)
-    {
-        if (faultyCommit is null) return false;
-
-        var checkout = new Checkout(Settings.Root);
-        var isOnAnotherBranch = !MainBranch.Of(Settings).IsJobOnMain
-            && faultyCommit.MergeBase is null
-            && checkout.IsReachable(faultyCommit.Id);
-        return faultyCommit.Commit.IsNewerThan(checkout) || (isOnAnotherBranch && !checkout.HeadContains(faultyCommit.Id));
     }
 }

@@ -25,7 +25,8 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         if (!run.Output.IsAtATerminal || Confirm == run.Settings.ClusterName) return;
 
         var deployed = await run.Context.Deployed.ReadAsync(run.Cancellation);
-        if (deployed.LastChange is not { Later: not [] }) return;
+        var unfinished = await RollbackRun.FindUnfinishedDeploymentAsync(run.Context, run.Cancellation);
+        if (deployed.LastChange is not { } change || (change.Later is [] && unfinished is null)) return;
 
         var rollback = await ReadAsync(run, await run.ClusterAsync());
         if (!rollback.IsTargetAmbiguous) return;

@@ -1,10 +1,12 @@
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
+using Quorum.Running.Unfinished;
 
 namespace Quorum.Roll.Back;
 
 /// <summary>Tells the user which deployment a rollback undoes, and what it cannot undo.</summary>
-internal sealed class RollbackNotice(DeploymentRecord record)
+/// <param name="unfinished">The deployment that is recorded as unfinished, if there is one.</param>
+internal sealed class RollbackNotice(DeploymentRecord record, WorkRecord? unfinished)
 {
     private const int MaxChangesNamed = 30;
 
@@ -14,11 +16,19 @@ internal sealed class RollbackNotice(DeploymentRecord record)
     public string DeploymentName => _change.Numbers is [.., var number] ? $"deployment {number}" : "the last roll";
 
     /// <summary>True if a later deployment may be the faulty one. A user who began this rollback earlier has already decided.</summary>
-    public bool IsTargetAmbiguous => _change is { Later: not [], State: NodeChangeState.Finished or NodeChangeState.Partial };
+    public bool IsTargetAmbiguous =>
+        _change is { Later: not [], State: NodeChangeState.Finished or NodeChangeState.Partial } || UnlistedDeployment is not null;
 
     public string AmbiguityWarning =>
-        $"the fault may be in a later deployment ({string.Join(", ", _change.Later)}), which Rollback cannot undo. "
+        $"the fault may be in a later deployment ({UnlistedDeployment?.Origin ?? string.Join(", ", _change.Later)}), "
+        + "which Rollback cannot undo. "
         + $"If so, revert that deployment's commit instead of rolling back {DeploymentName}";
+
+    /// <summary>A later deployment that stopped too early to get an entry in the history, for example while it pushed its image.</summary>
+    private WorkRecord? UnlistedDeployment =>
+        _change is { Later: [], State: NodeChangeState.Finished } && EntriesOf(_change.Numbers).All(entry => entry.At < unfinished?.Since)
+            ? unfinished
+            : null;
 
     /// <summary>Describes the deployment as History does, followed by the later deployments that may be the faulty ones.</summary>
     /// <param name="changes">The changes of the deployment that the rollback undoes.</param>
@@ -30,6 +40,7 @@ internal sealed class RollbackNotice(DeploymentRecord record)
         if (!IsTargetAmbiguous) yield break;
 
         yield return "Rollback cannot undo these later deployments:";
+        if (UnlistedDeployment is { } unlisted) yield return $"a deployment that stopped before it reached the nodes, {unlisted.Origin}";
         foreach (var entry in EntriesOf(_change.Later))
         {
             yield return entry.Headline();

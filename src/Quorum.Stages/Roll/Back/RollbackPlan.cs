@@ -53,6 +53,13 @@ internal sealed class RollbackPlan
 
     public List<string> RemovedSecrets => [.. SecretsOf(PreviousRevisions).Keys.Except(StoredSecrets.Keys)];
 
+    /// <summary>The slots whose instances may be too small for the previous heap.</summary>
+    public IEnumerable<string> SlotsWithLimitedHeap =>
+        from slot in Infra.Slots
+        let previous = PreviousRevisionOf(slot)
+        where previous?.WithHeapFor(SmallestTypeOf(slot)) != previous
+        select slot.Name;
+
     /// <returns>The revision for each slot. A slot that must stay on a newer version is left out.</returns>
     /// <exception cref="StageException">A slot cannot be rolled back.</exception>
     public Dictionary<string, Revision> Targets()
@@ -87,17 +94,21 @@ internal sealed class RollbackPlan
         return current.WithImageOf(template!, isSameGroup: sibling is not null).WithSecrets(template!.Secrets, Infra);
     }
 
+    private string SmallestTypeOf(SlotOutputs slot) => TaskDefinitionSpec.Smallest([slot.InstanceType, .. InstanceTypes[slot.Name]]);
+
     private Revision? TargetOf(SlotOutputs slot, Revision previous)
     {
         var current = CurrentRevisions.GetValueOrDefault(slot.Name, previous);
-        var type = TaskDefinitionSpec.Smallest([slot.InstanceType, .. InstanceTypes[slot.Name]]);
+        var type = SmallestTypeOf(slot);
         var secrets = StoredSecrets.IntersectBy(previous.Secrets.Keys, secret => secret.Key).ToDictionary();
-        var target = previous.AdaptTo(current).WithHeapFor(type).WithSecrets(secrets, Infra);
+        var target = previous.WithHeapFor(type).AdaptTo(current).WithSecrets(secrets, Infra);
+        var withPreviousHeap = previous.AdaptTo(current).WithSecrets(secrets, Infra);
 
         // Leave the slot alone if only the values of secure settings have changed. A restart could not bring back the old values, because a
-        // node always loads the latest values from SSM.
+        // node always loads the latest values from SSM. A heap that the slot runs already needs no limit either.
         var hasSameSettings = secrets.Keys.ToHashSet().SetEquals(current.Secrets.Keys);
-        if (hasSameSettings && target.HasTheContentOf(current.WithSecrets(secrets, Infra))) return current;
+        var present = current.WithSecrets(secrets, Infra);
+        if (hasSameSettings && (target.HasTheContentOf(present) || withPreviousHeap.HasTheContentOf(present))) return current;
 
         RequireNoRotation(previous);
         RequireSameRoles(slot, previous, current);

@@ -8,6 +8,7 @@ using Quorum.Roll.Points;
 using Quorum.Rollout;
 using Quorum.Rollout.Versions;
 using Quorum.Running;
+using Quorum.Running.Unfinished;
 using Quorum.Settings;
 
 namespace Quorum.Roll.Back;
@@ -17,22 +18,27 @@ namespace Quorum.Roll.Back;
 /// again.
 /// </summary>
 /// <param name="fallbackPoint">The point to roll back to, if the history did not have it.</param>
-internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord record, RollbackPoint? fallbackPoint, RollbackPlan plan)
+/// <param name="unfinished">The deployment that is recorded as unfinished, if there is one.</param>
+internal sealed class RollbackRun(
+    ProvisionedCluster cluster, DeploymentRecord record, RollbackPoint? fallbackPoint, RollbackPlan plan, WorkRecord? unfinished = null)
 {
     public Policy Policy => RollPolicies.For(cluster.Context.Settings) with { TakesBack = true };
 
-    public RollbackNotice Notice { get; } = new(record);
+    public RollbackNotice Notice { get; } = new(record, unfinished);
 
     public bool IsTargetAmbiguous => Notice.IsTargetAmbiguous && RemainingSlots() is not [];
 
-    /// <summary>Warnings about the secure settings that are not rolled back, or that are removed from the nodes.</summary>
+    /// <summary>Warnings about a limited heap, and about the secure settings that are not rolled back or that leave the nodes.</summary>
     public IEnumerable<string> Warnings =>
     [
+        .. HeapWarnings(),
         .. plan.ChangedSecrets.Keys.Select(
             name => $"the secure setting {name} keeps its current value: "
                 + $"Rollback never restores an old secret, because an old secret could be compromised"),
         .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} was added by the rolled-back deployment, "
-            + "so it is removed from the nodes (but not from SSM) until you store it again with the Keystore target and deploy"),
+            + "so it is removed from the nodes, but not from SSM. It returns if you store it again, or if you deploy a commit "
+            + "without the rolled-back changes, such as a revert. To remove it permanently, run "
+            + $"{Advice.To("Keystore").With("--keystore-setting", name).With("--keystore-remove")}"),
         .. plan.RemovedSecrets.Select(name => $"the secure setting {name} was removed, and the rollback does not restore it"),
     ];
 
@@ -68,6 +74,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
         var revisions = new RevisionStore(cluster);
         var services = (await site.Ecs.ReadAsync(site.PresentGoal, cancellation)).Slots;
         var previous = history.ManifestOf(change.Before ?? deployed.Nodes);
+        var unfinished = await FindUnfinishedDeploymentAsync(context, cancellation);
         return new RollbackRun(cluster, new(deployed, history), fallbackPoint, new()
         {
             Infra = cluster.Infra,
@@ -82,8 +89,15 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
             // The embedded AWS runs a task on this machine's processor, whatever the instance type is.
             PreviousPlatforms = context.Settings.Cloud == CloudKind.Local ? null : previous?[Configuration.PlatformItem],
             AllowsDowngrade = context.Settings.AllowVersions.Contains(KnownVersions.Downgrade),
-        });
+        }, unfinished);
     });
+
+    /// <returns>Null if no deployment is unfinished, or if that cannot be read.</returns>
+    public static async Task<WorkRecord?> FindUnfinishedDeploymentAsync(StageContext context, CancellationToken cancellation)
+    {
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnfinishedWorkStore.ReadAsync(cancellation));
+        return unfinishedWork?.FirstOrDefault(work => Advice.To(work.Command).Deploys);
+    }
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
     public List<string> RemainingSlots() => [.. plan.Targets().Except(plan.CurrentRevisions).Select(slot => slot.Key)];
@@ -121,6 +135,13 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
 
     private static Remedy CopySecretRemedy(Remedy earlierSteps, KeyValuePair<string, long> secret) =>
         $"{earlierSteps}{Advice.To("Keystore").With("--keystore-setting", secret.Key).With("--keystore-version", secret.Value)}, then ";
+
+    private IEnumerable<string> HeapWarnings()
+    {
+        if (plan.SlotsWithLimitedHeap.Intersect(RemainingSlots()).ToList() is [_, ..] slots)
+            yield return $"the heap of {Words.List(slots)} is limited to half of the instance's memory, because the previous heap "
+                + "may not fit the present instance type. To get that heap back, deploy the previous instance type with it";
+    }
 
     private DeploymentStep HistoryStep()
     {

@@ -1,6 +1,7 @@
 using Quorum.Certificates;
 using Quorum.Clients.Aws;
 using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Slots;
 using Quorum.History;
 using Quorum.Infra;
 using Quorum.Pipeline;
@@ -83,9 +84,14 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var secrets = (await cluster.Context.SecretVersionsAsync(cancellation)).Except(rejected).ToList();
         var currentRevisions = await _revisions.ReadCurrentAsync(cancellation);
         var targetRevisions = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
-        var targets = targetRevisions.ToDictionary(
-            slot => slot.Key,
-            slot => currentRevisions.GetValueOrDefault(slot.Key, slot.Value).AdaptTo(slot.Value).WithSecrets(secrets, cluster.Infra));
+        var targets = new Dictionary<string, Revision>();
+        foreach (var (slot, target) in targetRevisions)
+        {
+            var current = currentRevisions.GetValueOrDefault(slot, target);
+            if (target.MemoryMiB < current.MemoryMiB) current = current.WithHeapFor(await SmallestTypeAsync(slot, cancellation));
+            targets[slot] = current.AdaptTo(target).WithSecrets(secrets, cluster.Infra);
+        }
+
         return await _revisions.GoalAsync(goal, targets, register: true, cancellation);
     }
 
@@ -100,6 +106,13 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
             select (Slot: slot.Key, change.Item.Name);
         return changes.ToLookup(change => change.Slot, change => change.Name);
     }
+
+    private Task<string> SmallestTypeAsync(string slot, CancellationToken cancellation) => AwsFailures.Explain(
+        "The slots' instances could not be read", "ecs:Describe*, ecs:List*", async () =>
+    {
+        var presentTypes = (await cluster.Site.InstanceTypesAsync(cancellation))[slot];
+        return TaskDefinitionSpec.Smallest([cluster.Infra.Slots.Single(each => each.Name == slot).InstanceType, .. presentTypes]);
+    });
 
     /// <summary>
     /// Returns the secure settings that the rolled-back deployment had added. Quorum 1.3.0 did not record these settings. After a rollback

@@ -5,14 +5,17 @@ using static Quorum.Testing.GuaranteeViolatedException;
 namespace Quorum.Scenarios.Histories.Incidents;
 
 /// <summary>
-/// Generates pushes that each have several kinds of change, and lets an operator undo some of them as <c>wrong-deploy.md</c> says. After
-/// each command, the output of History and Status is compared with the actual cluster.
+/// Generates wrong pushes, cancelled pushes and hotfixes, and lets an operator undo them as <c>wrong-deploy.md</c> says. After each
+/// command, the output of History and Status is compared with the actual cluster, every heap must fit its task, and no node may have a
+/// value that was rolled back.
 /// </summary>
 internal sealed class IncidentCase(Lab lab, SeededRandom random)
 {
     private const string PossiblyApplied = "possibly applied: ", NotApplied = "not applied: ";
 
     private readonly SimulatedTeam _team = new(lab);
+    private readonly TaskHeaps _heaps = new(lab);
+    private readonly List<KeyValuePair<Aspect, string>> _rejectedValues = [];
     private readonly Dictionary<string, Dictionary<Aspect, string>> _declaredByCommit = [];
 
     /// <summary>The aspects whose last change History has not confirmed.</summary>
@@ -24,8 +27,11 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
 
     private Dictionary<Aspect, string> DeclaredValues => _declaredByCommit[_team.Head[..8]];
 
-    public async Task RunAsync(int incidents)
+    /// <param name="firstKind">Chooses the kind of the first incident. The kinds then take turns.</param>
+    public async Task RunAsync(int incidents, int firstKind)
     {
+        Func<Task>[] kinds = [WrongPushAsync, CancelledPushAsync, WrongPushAsync, HotfixAsync];
+        await _heaps.RequireAllFitAsync();
         _actual = await ActualCluster.ReadAsync(lab);
         _history = await HistoryAsync();
         _declaredByCommit[_team.Head[..8]] = _actual;
@@ -33,20 +39,64 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         for (var incident = 0; incident < incidents; incident++)
         {
             lab.BeginScenario(TimeSpan.FromHours(6));
-            await PushAsync(breaksConfig: false);
+            await PushAsync(SomeAspects());
             await DeployAsync();
-
-            var goodValues = DeclaredValues;
-            var breaksConfig = OneIn(3);
-            await PushAsync(breaksConfig);
-            var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
-            Require(deployment.Succeeded != breaksConfig, "the deployment had an unexpected result");
-
-            await RollBackAsync(goodValues);
-            lab.Git("revert", "--no-commit", "HEAD");
-            _declaredByCommit[lab.Commit("Revert the last push")[..8]] = goodValues;
-            await DeployAsync();
+            await kinds[(firstKind + incident) % kinds.Length]();
         }
+    }
+
+    private async Task WrongPushAsync()
+    {
+        var goodValues = DeclaredValues;
+        var breaksConfig = OneIn(3);
+        await PushAsync(SomeAspects(), breaksConfig);
+        var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
+        Require(deployment.Succeeded != breaksConfig, "the deployment had an unexpected result");
+
+        await RollBackAsync(goodValues);
+        await RevertAsync(goodValues);
+    }
+
+    private async Task CancelledPushAsync()
+    {
+        var goodValues = DeclaredValues;
+        await PushAsync(Aspect.NodeAspects);
+        await _team.CancelDeployAfterAsync(OneIn(2) ? "/manifests/" : "RegisterTaskDefinition");
+        await CheckClusterAsync();
+
+        await RollBackAsync(goodValues);
+        await RevertAsync(goodValues);
+    }
+
+    private async Task HotfixAsync()
+    {
+        var goodValues = DeclaredValues;
+        var hotfixValues = new Dictionary<Aspect, string>(goodValues);
+        lab.Git("switch", "--create", "hotfix");
+        hotfixValues[Aspect.Queue] = ChangeAspect(Aspect.Queue, goodValues[Aspect.Queue]);
+        if (OneIn(2)) lab.Set("NodeGroups", """{"data":{"Heap":"1g"}}""");
+        _declaredByCommit[lab.Commit("Fix it")[..8]] = hotfixValues;
+        Require((await CheckAsync(await lab.RunAsync("Deploy"))).Succeeded, "the hotfix was not deployed");
+        await RollBackAsync(goodValues);
+
+        _declaredByCommit[(await _team.PushAsync())[..8]] = goodValues;
+        await DeployAsync();
+
+        var isAbandoned = OneIn(3);
+        if (!isAbandoned) lab.Git("merge", "--no-commit", OneIn(2) ? "--squash" : "--no-ff", "hotfix");
+        if (!isAbandoned) _declaredByCommit[lab.Commit("Merge the hotfix")[..8]] = hotfixValues;
+        _team.DeleteBranch("hotfix");
+        if (isAbandoned) return;
+
+        Require((await CheckAsync(await _team.RunInJobAsync("Deploy"))).Succeeded, "the merge of the hotfix was refused");
+        await RevertAsync(goodValues);
+    }
+
+    private async Task RevertAsync(Dictionary<Aspect, string> goodValues)
+    {
+        lab.Git("restore", "--source=HEAD^", "--staged", "--worktree", ".");
+        _declaredByCommit[lab.Commit("Revert the last push")[..8]] = goodValues;
+        await DeployAsync();
     }
 
     private async Task DeployAsync()
@@ -70,7 +120,9 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         // The runbook skips Rollback if the dry run lists the faulty commit as a later deployment.
         if (Regex.IsMatch(dryRun.Output, $"(?s)cannot undo these later.*{_team.Head[..8]}")) return;
 
+        var before = _actual;
         var rollback = await CheckAsync(await lab.RunAsync("Rollback"));
+        _rejectedValues.AddRange(before.Except(_actual).Where(value => Aspect.NodeAspects.Contains(value.Key)));
         Require(rollback.Succeeded, "Rollback failed");
         var notUndone = Regex.Match(rollback.Output, "did not undo.*").Value;
         foreach (var aspect in DifferingAspects(goodValues))
@@ -84,11 +136,20 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
 
     private async Task<LabRun> CheckAsync(LabRun run)
     {
+        await CheckClusterAsync();
+        return run;
+    }
+
+    private async Task CheckClusterAsync()
+    {
         var before = _actual;
         _actual = await ActualCluster.ReadAsync(lab);
+        await _heaps.RequireAllFitAsync();
+        foreach (var (aspect, value) in _rejectedValues)
+            Require(!_actual[aspect].Split('+').Contains(value), $"the rejected value '{value}' of {aspect} has returned");
+
         await CheckHistoryAsync(changed: DifferingAspects(before));
         await CheckStatusAsync();
-        return run;
     }
 
     private async Task CheckHistoryAsync(List<Aspect> changed)
@@ -134,10 +195,11 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
 
     private List<Aspect> DifferingAspects(Dictionary<Aspect, string> other) => [.. other.Except(_actual).Select(each => each.Key)];
 
-    private async Task PushAsync(bool breaksConfig)
+    private List<Aspect> SomeAspects() => [.. DeclaredValues.Keys.OrderBy(_ => random.NextUInt64()).Take(OneIn(2) ? 2 : 4)];
+
+    private async Task PushAsync(IReadOnlyList<Aspect> aspects, bool breaksConfig = false)
     {
         var declared = new Dictionary<Aspect, string>(DeclaredValues);
-        var aspects = declared.Keys.OrderBy(_ => random.NextUInt64()).Take(OneIn(2) ? 2 : 4).ToList();
         var commit = await _team.PushAsync(() =>
         {
             foreach (var aspect in aspects) declared[aspect] = ChangeAspect(aspect, declared[aspect]);
@@ -160,6 +222,10 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         {
             var type = value == "m6i.large" ? "r6i.xlarge" : "m6i.large";
             lab.Set("SlotInstanceType", type);
+
+            // The large heap does not fit the small type, so a move to that type must lower it.
+            if (type == "r6i.xlarge" && !OneIn(3)) _heaps.WriteFile(heapMiB: 14336);
+            else if (_heaps.HasFile) _heaps.WriteFile(heapMiB: 2048);
             return type;
         }
 

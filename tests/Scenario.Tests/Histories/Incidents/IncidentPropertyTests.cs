@@ -21,7 +21,7 @@ public sealed class IncidentPropertyTests
         await using var lab = await Lab.OpenAsync(SimulatedTeam.StartShape);
         var testCase = new IncidentCase(lab, new SeededRandom(SampleSeed.Value).Fork($"incidents {number}"));
 
-        var failure = await Record.ExceptionAsync(() => testCase.RunAsync(incidents));
+        var failure = await Record.ExceptionAsync(() => testCase.RunAsync(incidents, firstKind: number));
 
         Assert.True(failure is null, $"{failure}\n{lab.Transcript}");
     }
