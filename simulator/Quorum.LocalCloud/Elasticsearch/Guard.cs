@@ -14,6 +14,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 internal sealed class Guard(World world)
 {
     private const string BasicScheme = "Basic ", BearerScheme = "Bearer ";
+    private const string AnonymousSettings = "xpack.security.authc.anonymous";
     private const int MaxCacheSize = 1000;
 
     private static readonly TimeSpan CacheTtl = TimeSpan.FromMinutes(20);
@@ -60,11 +61,20 @@ internal sealed class Guard(World world)
         throw Authorization.AuthorizationError(sender, action, $", because user [{sender.Name}] is unauthorized to run as [{name}]");
     }
 
-    private Caller WithRoles(RestCall call, string name, IReadOnlyList<string> roles) => world.Do(() =>
-        new Caller(name, roles, [.. roles.Select(role => SecurityDocuments.Role(call.Node.Cluster, role)).OfType<StoredRole>()]));
+    /// <summary>Every user has the anonymous roles in addition to their own.</summary>
+    private Caller WithRoles(RestCall call, string name, IReadOnlyList<string> ownRoles) => world.Do(() =>
+    {
+        List<string> roles = [.. ownRoles, .. AnonymousRoles(call).Except(ownRoles)];
+        return new Caller(name, roles, [.. roles.Select(role => SecurityDocuments.Role(call.Node.Cluster, role)).OfType<StoredRole>()]);
+    });
+
+    private static string[] AnonymousRoles(RestCall call) =>
+        NodeSettings.List(call.Node.Start.Settings.GetValueOrDefault($"{AnonymousSettings}.roles"));
 
     private Caller Authenticate(NodeSecurity security, RestCall call)
     {
+        if (string.IsNullOrEmpty(call.Authorization) && AnonymousRoles(call) is not [])
+            return WithRoles(call, call.Node.Start.Settings.GetValueOrDefault($"{AnonymousSettings}.username", "_anonymous"), []);
         if (call.Authorization?.StartsWith(ApiKeys.Scheme, StringComparison.OrdinalIgnoreCase) is true)
             return world.Do(() => ApiKeys.Authenticate(call.Node.Cluster, call.Authorization[ApiKeys.Scheme.Length..], world.UtcNow));
         if (call.Authorization?.StartsWith(BearerScheme, StringComparison.OrdinalIgnoreCase) is true)

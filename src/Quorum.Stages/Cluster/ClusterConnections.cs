@@ -147,7 +147,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         var network = EmbeddedNetwork.Of(context.Settings);
         return DirectAccess.Create(
             network is null ? null : network.ConnectAsync,
-            login?.CaPem, login?.Credentials, Redaction.Shared, toBalancer);
+            login?.CaPem, login?.CredentialsUnlessAnonymous, Redaction.Shared, toBalancer);
     }
 
     private HttpMessageHandler CreateTunnelHandler(ClusterLogin? login, bool toBalancer) => DirectAccess.Create(
@@ -157,7 +157,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
             var host = toBalancer ? infra.EndpointName! : connection.DnsEndPoint.Host;
             return context.Tunnels.ConnectAsync(host, cancellation);
         },
-        login?.CaPem, login?.Credentials, Redaction.Shared, toBalancer, TunnelAttemptTimeout / 2);
+        login?.CaPem, login?.CredentialsUnlessAnonymous, Redaction.Shared, toBalancer, TunnelAttemptTimeout / 2);
 
     private SsmAccess CreateRunCommandHandler(ClusterLogin? login, bool toBalancer)
     {

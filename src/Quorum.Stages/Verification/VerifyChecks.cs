@@ -165,6 +165,10 @@ public static class VerifyChecks
         new("version-step", Cluster,
             $"Choose a version that the running version can be upgraded to ({Advice.Docs("upgrading")})",
             facts => facts.Upgrade.Judge(Pass)),
+        new("anonymous-access", Cluster,
+            "Give each client a login. Then delete xpack.security.authc.anonymous.roles from elasticsearch.yml or the Dockerfile, "
+                + $"and run {Advice.Deploy}",
+            facts => facts.AnonymousAccess.Judge(Pass)),
         new("snapshot-repository", Cluster,
             "Every node must be able to reach the repository. On AWS, check that the task role has "
                 + $"read and write access to the bucket ({Advice.Docs("security")})",

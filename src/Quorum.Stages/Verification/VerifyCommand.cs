@@ -42,6 +42,7 @@ internal sealed record VerifyCommand : Command
         var facts = await reader.ReadAsync(runningVersions, client, runsWriteChecks, run.Cancellation);
         var stack = await context.CreateProvisionStage().ReadAsync(context.Settings, run.Cancellation);
         facts = facts with { ForeignRules = await reader.ForeignRulesAsync(stack.Graph, run.Cancellation) };
+        facts = facts with { AnonymousAccess = await AnonymousAccess.ReadAsync(cluster, client, run.Cancellation) };
 
         var result = VerifyResult.Of(facts, VerifyChecks.All, run.Progress, started, context.Clock.Now - started);
         var outcome = await cluster.Spot.WarnAsync(Evaluate(result), run.Cancellation);

@@ -54,6 +54,8 @@ public sealed record VerifyFacts
     /// <summary>Names of those that every node has verified.</summary>
     public Reading<IReadOnlyList<string>> Repositories { get; init; } = NotAsked;
 
+    internal Reading<string> AnonymousAccess { get; init; } = NotAsked;
+
     internal Reading<string> BackupBucket { get; init; } = NotAsked;
 
     internal Reading<AlarmRecipients> AlarmMails { get; init; } = NotAsked;

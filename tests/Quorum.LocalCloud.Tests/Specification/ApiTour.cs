@@ -106,7 +106,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CreateKibanaTokenAsync("first", default));
         await Call(() => Client.KibanaTokensAsync(default));
         await Call(() => Client.DeleteKibanaTokenAsync("first", default));
-        await cluster.MustSendAsync("GET", "/_security/user/_privileges");
+        await Call(() => Client.OwnPrivilegesAsync(default));
         await Call(() => Client.CertificatesAsync(default));
 
         var roles = Json("""{"reader":{"indices":[{"names":["books"],"privileges":["read"]}]}}""");

@@ -34,6 +34,7 @@ public sealed class VerifyCheckTests
         Bastion = new BastionFact("i-9", "Online", true),
         Upgrade = "8.16.6 → 8.17.2",
         Repositories = Reading.List("quorum"),
+        AnonymousAccess = AnonymousAccess.Judge(["none", "monitor", "read_ilm", "read", "view_index_metadata", "cluster:monitor/health"]),
         BackupBucket = "acme-backups keeps the versions of deleted files",
         AlarmMails = new AlarmRecipients(["Ann@example.org"], [new("ann@example.org", true), new("gone@example.org", false)]),
     };
@@ -54,6 +55,10 @@ public sealed class VerifyCheckTests
             f => f with { AlarmMails = new AlarmRecipients(["ann@example.org"], [new("ann@example.org", false)]) }),
         new("somebody who unsubscribed", "alarm-mails", "ann@example.org is not subscribed",
             f => f with { AlarmMails = new AlarmRecipients(["ann@example.org"], [new("bob@example.org", true)]) }),
+        new("an anonymous role that may add documents", "anonymous-access", "has the privileges create_doc",
+            f => f with { AnonymousAccess = AnonymousAccess.Judge(["read", "create_doc"]) }),
+        new("an anonymous role with an action that writes", "anonymous-access", "indices:data/write/bulk, indices:data/*",
+            f => f with { AnonymousAccess = AnonymousAccess.Judge(["indices:data/read/*", "indices:data/write/bulk", "indices:data/*"]) }),
         new("a backup bucket without versions", "backup-bucket", "versioning is off",
             f => f with { BackupBucket = new Failed("versioning is off in acme-backups") }),
         new("the root user", "not-root", "root user", f => f with { CallerArn = "arn:aws:iam::000000000000:root" }),

@@ -13,6 +13,7 @@ using Quorum.Scenarios.Logins;
 using Quorum.Scenarios.Restore;
 using Quorum.Scenarios.Roll;
 using Quorum.Scenarios.Snapshots;
+using Quorum.Scenarios.Verification;
 
 namespace Quorum.Scenarios.EndToEnd;
 
@@ -76,6 +77,7 @@ internal static class AllEndToEndTests
             MappingPageEndToEnd.EndToEndCase,
             ApplicationTests.Samples,
             .. ApiKeyTests.EndToEndCases,
+            AnonymousAccessTests.EndToEndCase,
             .. RoleTests.All,
             // The parity tests compare the first 100 hits of all indices, so they must run before the restore tests add many documents.
             ParityTests.SampledRoutes,

@@ -33,6 +33,11 @@ public sealed record ClusterLogin(string User, string PasswordParameter, string 
 {
     public ClusterCredentials Credentials => new(User, Password);
 
+    /// <summary>A login that trusts the same CAs, but sends no user or password.</summary>
+    internal ClusterLogin Anonymous => this with { User = "", PasswordParameter = "", Password = "" };
+
+    internal ClusterCredentials? CredentialsUnlessAnonymous => User == "" ? null : Credentials;
+
     /// <summary>False for an application or a reader.</summary>
     internal bool IsOurs => User == LoginReader.Superuser || User.StartsWith("quorum-", StringComparison.Ordinal);
 

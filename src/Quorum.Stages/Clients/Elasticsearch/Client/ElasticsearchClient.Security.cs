@@ -19,6 +19,13 @@ public sealed partial class ElasticsearchClient
     public Task<Authentication?> AuthenticateAsync(CancellationToken cancellation) =>
         GetIfKnownAsync<Authentication>("/_security/_authenticate", cancellation);
 
+    /// <summary>Returns the names of the cluster and index privileges of whoever sends the request.</summary>
+    internal async Task<IReadOnlyList<string>> OwnPrivilegesAsync(CancellationToken cancellation)
+    {
+        var own = await GetAsync<WireOwnPrivileges>("/_security/user/_privileges", cancellation);
+        return [.. own.Cluster.Union(own.Indices.SelectMany(index => index.Privileges))];
+    }
+
     /// <returns>False when the role was already like this.</returns>
     public async Task<bool> PutRoleIfOtherAsync(string role, JsonObject wanted, CancellationToken cancellation)
     {
@@ -104,4 +111,8 @@ public sealed partial class ElasticsearchClient
         (JsonValue, _) => JsonElement.DeepEquals(JsonSerializer.SerializeToElement(wanted), has),
         _ => false,
     };
+
+    private sealed record WireOwnPrivileges(List<string> Cluster, List<WireIndexPrivileges> Indices);
+
+    private sealed record WireIndexPrivileges(List<string> Privileges);
 }
