@@ -1,5 +1,6 @@
 using System.Text;
 using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Containers;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Protocol;
 using Quorum.LocalCloud.Resources;
@@ -24,7 +25,11 @@ internal sealed class SlotBoot(World world)
     public bool TryBoot(InventoryInstance instance, Action retry)
     {
         var wasFailing = _bootFailures.Remove(instance.Id);
-        if (FindBootFailure(instance) is not { } reason) return true;
+        if (FindBootFailure(instance) is not { } reason)
+        {
+            AttachTaggedVolume(instance);
+            return true;
+        }
 
         _bootFailures[instance.Id] = $"quorum-slot: {instance.Slot}: {reason}; the ECS agent stays down";
         if (!wasFailing) ScheduleRetry();
@@ -47,6 +52,28 @@ internal sealed class SlotBoot(World world)
 
         var line = _bootFailures.GetValueOrDefault(id, "quorum-slot: ready");
         return new { instanceId = id, output = Convert.ToBase64String(Encoding.UTF8.GetBytes($"[   21.5] quorum-slot[901]: {line}\r\n")) };
+    }
+
+    /// <summary>The script finds its volume by the tags, so a slot gets another volume when somebody has moved them.</summary>
+    private void AttachTaggedVolume(InventoryInstance instance)
+    {
+        var volumes = Inventory.Volumes;
+        var present = volumes.Find(volume => volume.Slot.Length > 0 && volume.Group == instance.Group);
+        var tagged = volumes.Find(
+            volume => volume.Site == instance.Site && volume.Tags.GetValueOrDefault(GraphResource.SlotTag) == instance.Slot);
+        if (present is null || tagged is not { Slot: "" }) return;
+
+        var folder = Inventory.VolumeFolder(instance.Group);
+        SlotVolume.Move(folder, Inventory.VolumeFolder(present.Id));
+        SlotVolume.Move(Inventory.VolumeFolder(tagged.Id), folder);
+        Directory.CreateDirectory(folder);
+        volumes[volumes.IndexOf(present)] = present with { Slot = "" };
+        volumes[volumes.IndexOf(tagged)] = tagged with { Slot = present.Slot };
+        Inventory.MarkChanged();
+
+        var store = world.Get<ResourceStore>();
+        if (store.Graph.Resources.FirstOrDefault(each => each.Id == present.Id) is { } resource)
+            store.Put(resource with { Id = tagged.Id });
     }
 
     private string? FindBootFailure(InventoryInstance instance)

@@ -5,6 +5,7 @@ using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Settings;
+using Quorum.Stack.Graph;
 using static Quorum.Clients.Aws.TaggedInstances;
 
 namespace Quorum.Stack;
@@ -89,6 +90,9 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
             $"first check which volume has the slot's latest data, and untag all others. "
             + $"If that is {conflict.SlotVolume.VolumeId} (the oldest), "
             + $"run {UntagCommand(conflict.Duplicates, settings.Region)}",
+        { EarlierVolume: { } earlier } =>
+            $"first decide which volume the slot needs: {earlier.VolumeId} is its earlier volume, and may hold the only copy of a shard; "
+            + $"see {Advice.Docs("red")}",
         _ => $"untag the duplicate volume: {UntagCommand(conflict.Duplicates, settings.Region)}",
     };
 
@@ -97,6 +101,10 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         public bool IsSlotVolumeAGuess => SlotVolume.VolumeId != ManagedId && !SlotVolume.IsAttached();
 
         public bool IsWrongVolumeAttached => !SlotVolume.IsAttached() && Others.Exists(other => other.IsAttached());
+
+        /// <summary>A volume that the slot had before, unlike a copy that somebody made of its present volume.</summary>
+        public Volume? EarlierVolume =>
+            Others.Find(other => other.Tags.Value(ReplacedVolumes.Tag) is not null || other.CreateTime < SlotVolume.CreateTime);
 
         public IEnumerable<string> Duplicates => Others.Select(volume => volume.VolumeId);
 

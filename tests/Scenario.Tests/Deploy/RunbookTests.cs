@@ -185,6 +185,9 @@ public sealed class RunbookTests : LabScenario
         await client.DeleteIndexAsync(index, default);
         await Lab.MustAsync("Smoke");
         await Lab.UntilAlarmAsync("red", "OK");
+
+        // FormerVolumeTests runs the commands of this section.
+        foreach (var command in new Page(Folder + "red.md#A slot has an empty volume").Commands) page.Take(command);
         Assert.Empty(page.NotRun);
     }
 

@@ -40,18 +40,27 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
         if (!stack.OfType(AwsTypes.Volume).Any()) return [];
 
         var slots = await AwsFailures.Explain(
-            "The slots' volumes could not be read", Permission, () => SlotsWithoutVolumeAsync(cancellation));
+            "The slots' volumes could not be read", Permission, () => SlotsToReleaseAsync(stack, cancellation));
         return [.. slots.Select(slot => stack.Named(DriftGuard.VolumeOf(slot))).OfType<GraphResource>()];
     }
 
-    /// <summary>Returns the slots that have no new volume yet, after Quorum tagged their old volume as no longer used.</summary>
-    private async Task<List<string>> SlotsWithoutVolumeAsync(CancellationToken cancellation)
+    /// <summary>
+    /// Returns the slots whose volume in the stack is tagged as no longer used. Such a slot has no volume yet, or an administrator has
+    /// given it back an earlier one, which the stack then adopts.
+    /// </summary>
+    private async Task<List<string>> SlotsToReleaseAsync(ResourceGraph stack, CancellationToken cancellation)
     {
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{ClusterTag}", [settings.ClusterName]), new("tag-key", [Tag])] };
         var response = await AwsFailures.Classify(Permission, () => ec2().DescribeVolumesAsync(request, cancellation), cancellation);
         if (response.Volumes is not [_, ..] replaced) return [];
 
         var inUse = await ec2().SlotVolumesAsync(settings.ClusterName, cancellation);
-        return [.. replaced.Select(volume => volume.Tags.Value(Tag)!).Except(inUse.Select(volume => volume.Tags.Value(SlotTag)!))];
+        var withoutVolume = replaced.Select(volume => volume.Tags.Value(Tag)!).Except(inUse.Select(volume => volume.Tags.Value(SlotTag)!));
+        var withAnotherVolume =
+            from volume in replaced
+            let slot = volume.Tags.Value(Tag)!
+            where volume.Tags.Value(SlotTag) is null && stack.Named(DriftGuard.VolumeOf(slot))?.Id == volume.VolumeId
+            select slot;
+        return [.. withoutVolume.Union(withAnotherVolume)];
     }
 }
