@@ -34,6 +34,12 @@ internal sealed record Change(
         }
     }
 
+    /// <summary>The lines below the change in a plan. <see cref="Differences"/> compares values as text, so it can be empty.</summary>
+    public IEnumerable<string> Details => Verb != Verb.Update || Why is not null || Differences.Any()
+        ? Differences
+        : JsonTree.QuotingDifferences(Stored!, Wanted!)
+            .DefaultIfEmpty("only the way that its file writes a value has changed, such as quotes around a number");
+
     public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id.DisplayName}{(Why is null ? "" : $": {Why}")}";
 }
 
@@ -139,7 +145,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         foreach (var change in Changes)
         {
             yield return $"{change}";
-            foreach (var difference in change.Differences) yield return $"    {difference}";
+            foreach (var difference in change.Details) yield return $"    {difference}";
             if (change.Note is not null) yield return $"    {change.Note}";
         }
 

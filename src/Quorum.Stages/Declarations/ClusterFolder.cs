@@ -84,7 +84,7 @@ internal static class ClusterFolder
         if (kind == Kind.User)
         {
             var users = new UserReview(file, new(file, versionNumber));
-            return root.Select(user => users.Read(user.Key, user.Value)).OfType<Definition>();
+            return root.Select(user => users.Read(root, user.Key)).OfType<Definition>();
         }
 
         var body = PastedBody.Read(kind, root, file);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Quorum.Declarations;
@@ -57,6 +58,21 @@ internal static class JsonTree
             var label = path.Length == 0 ? "" : $"{path}: ";
             yield return $"{label}{before.DisplayValue(path) ?? "(none)"} → {after.DisplayValue(path) ?? "(none)"}".ReplaceLineEndings(" ");
         }
+    }
+
+    /// <summary>Describes the values that gain or lose quotes. Settings are left out: Elasticsearch stores them all as strings.</summary>
+    public static IEnumerable<string> QuotingDifferences(Definition before, Definition after)
+    {
+        var shown = FlatDefinition.Of(after);
+        return
+            from old in Leaves(before.Body)
+            join next in Leaves(after.Body) on old.Path equals next.Path
+            where old.Path != "" && !old.Path.Contains("settings.", StringComparison.Ordinal)
+            where old.Value is JsonValue && next.Value is JsonValue && IsQuoted(old.Value) != IsQuoted(next.Value)
+            let value = shown.DisplayValue(old.Path)
+            select IsQuoted(next.Value) ? $"{old.Path}: {value} → \"{value}\"" : $"{old.Path}: \"{value}\" → {value}";
+
+        static bool IsQuoted(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String;
     }
 
     private static bool IsDefault(string path, string? value) =>

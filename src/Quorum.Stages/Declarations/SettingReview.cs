@@ -51,7 +51,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
             var name = path.StartsWith(PersistentPrefix, StringComparison.Ordinal) ? path[PersistentPrefix.Length..] : path;
             var problem = CheckForbidden(name, value) ?? CheckForVersion(name, value!);
             if (problem is null) yield return new(new(Kind.Setting, name), value!, file.LocationOf(value!));
-            else file.Refuse(value, $"{name} {problem.What}", problem.Remedy);
+            else file.Refuse(value ?? file.PlaceOfEmpty(body, path), $"{name} {problem.What}", problem.Remedy);
         }
     }
 

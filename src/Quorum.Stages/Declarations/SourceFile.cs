@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Input.Settings;
 using Quorum.Input.Text;
@@ -9,16 +10,35 @@ using YamlDotNet.Core.Events;
 namespace Quorum.Declarations;
 
 /// <summary>Reads a file of <c>cluster/</c>, and remembers the line of each value.</summary>
-internal sealed class SourceFile(TextFile file, Findings findings)
+internal sealed partial class SourceFile(TextFile file, Findings findings)
 {
     private const string EmptyFileHint = "add the definition, or delete the file to remove the definition from the cluster";
     private const string QuoteHint = "put the value in quotes";
+    private const string PastedSpaceProblem = "this line has a non-breaking space, which YAML reads as a letter";
 
     private readonly Dictionary<JsonNode, int> _lines = [];
+
+    /// <summary>A placeholder that carries the line of each empty value. A list's first empty item has an empty name.</summary>
+    private readonly Dictionary<(JsonNode Parent, string Name), JsonNode> _emptyValues = [];
+
+    private long? _lineWithPastedSpace;
 
     public bool IsRefused { get; private set; }
 
     public string LocationOf(JsonNode node) => findings.Place(file.Path, LineOf(node));
+
+    /// <summary>Returns a node at which to report an empty value, because null has no line of its own.</summary>
+    /// <param name="path">The value's name or dotted path below the parent. Leave it out for an item of a list.</param>
+    public JsonNode PlaceOfEmpty(JsonNode parent, string path = "")
+    {
+        if (_emptyValues.TryGetValue((parent, path), out var place)) return place;
+
+        var placesBelow =
+            from pair in parent as JsonObject ?? []
+            where pair.Value is JsonObject && path.StartsWith($"{pair.Key}.", StringComparison.Ordinal)
+            select PlaceOfEmpty(pair.Value!, path[(pair.Key.Length + 1)..]);
+        return placesBelow.FirstOrDefault(parent);
+    }
 
     public void Refuse(JsonNode? node, string problem, Remedy remedy) => RefuseLine(LineOf(node), problem, remedy);
 
@@ -55,6 +75,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
             return null;
         }
 
+        PlainTextReview.Check(file, hasSynonyms: kind == Kind.Synonyms, findings);
         if (kind == Kind.Script) return new() { ["script"] = new JsonObject { ["lang"] = "mustache", ["source"] = file.Text } };
 
         var rules = from line in file.Lines
@@ -74,8 +95,11 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
     private void RefuseLine(long? line, string problem, Remedy remedy)
     {
+        // A pasted space changes the file's structure, so the other errors would only be its symptoms, often on other lines.
+        if (_lineWithPastedSpace is null) findings.Refuse(file.Path, (int?)line, problem, $"{remedy}");
+        else if (!IsRefused) findings.Refuse(file.Path, (int)_lineWithPastedSpace, PastedSpaceProblem, "replace it with a normal space");
+
         IsRefused = true;
-        findings.Refuse(file.Path, (int?)line, problem, $"{remedy}");
     }
 
     private JsonNode? ReadJson()
@@ -135,6 +159,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
     {
         var start = parser.Consume<ParsingEvent>();
         var line = start.Start.Line;
+        NotePastedSpace(start);
         switch (start)
         {
             case Scalar scalar when YamlScalar.TryRead(scalar, out var value):
@@ -160,6 +185,12 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         }
     }
 
+    private void NotePastedSpace(ParsingEvent token)
+    {
+        if (token is Scalar { Style: ScalarStyle.Plain } scalar && PastedSpace().IsMatch(scalar.Value))
+            _lineWithPastedSpace ??= scalar.Start.Line;
+    }
+
     private static bool HasUnusableTag(NodeEvent node) =>
         !node.Tag.IsEmpty && node.Tag.Value is not (YamlScalar.TagPrefix + "map" or YamlScalar.TagPrefix + "seq");
 
@@ -171,7 +202,10 @@ internal sealed class SourceFile(TextFile file, Findings findings)
     {
         var map = new JsonObject();
         while (!IsRefused && parser.TryConsume<Scalar>(out var name))
+        {
+            NotePastedSpace(name);
             Add(map, name.Value, name.Start.Line, ReadYamlValue(parser));
+        }
 
         if (IsRefused || parser.TryConsume<MappingEnd>(out _)) return map;
 
@@ -185,18 +219,32 @@ internal sealed class SourceFile(TextFile file, Findings findings)
     private JsonArray ReadYamlSequence(IParser parser)
     {
         var list = new JsonArray();
-        while (!IsRefused && !parser.TryConsume<SequenceEnd>(out _)) list.Add(ReadYamlValue(parser));
+        while (!IsRefused && !parser.TryConsume<SequenceEnd>(out _))
+        {
+            parser.Accept<ParsingEvent>(out var item);
+            list.Add(ReadYamlValue(parser));
+            if (list[^1] is null) RecordEmptyValue(list, "", item!.Start.Line);
+        }
+
         return list;
     }
 
     private void Add(JsonObject map, string name, long line, JsonNode? value)
     {
         if (!map.TryAdd(name, RecordLine(line, value))) RefuseLine(line, $"{name} is given twice", "keep one");
+        if (value is null) RecordEmptyValue(map, name, line);
     }
+
+    private void RecordEmptyValue(JsonNode parent, string name, long line) =>
+        _emptyValues.TryAdd((parent, name), RecordLine(line, new JsonObject())!);
 
     private JsonNode? RecordLine(long line, JsonNode? node)
     {
         if (node is not null) _lines[node] = (int)line;
         return node;
     }
+
+    // Matches a non-breaking space that is meant as indentation, or as the space after a colon or a dash.
+    [GeneratedRegex(@"^(-|[\w.@""'-]+:)?[\u00A0\u2007\u202F]")]
+    private static partial Regex PastedSpace();
 }

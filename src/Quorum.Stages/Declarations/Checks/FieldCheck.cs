@@ -40,7 +40,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
                 : field.Type.ProblemWith(name, value);
             if (problem is null) continue;
 
-            file.Refuse(value ?? map, problem.What, problem.Remedy);
+            file.Refuse(value ?? file.PlaceOfEmpty(map, name), problem.What, problem.Remedy);
             isValid = false;
         }
 

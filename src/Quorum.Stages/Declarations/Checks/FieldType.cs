@@ -37,6 +37,7 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
     public Problem? ProblemWith(string field, JsonNode? value)
     {
         if (Accepts(value)) return null;
+        if (value is null) return new($"{field} has no value", $"write {Example}");
         if (IsContainer) return new($"{field} is not {Noun}", $"write {Example}");
         if (value is JsonValue && $"{value}".Length > 0) return new($"{value} is not a {Noun}", $"set {field} to {Example}");
 

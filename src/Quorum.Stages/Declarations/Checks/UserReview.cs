@@ -11,21 +11,27 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     private const string Fields = "application rights read[] append[] monitoring:flag roles[] api_key initial_password own_password:flag";
 
     /// <returns>Null when the file is refused.</returns>
-    public Definition? Read(string name, JsonNode? body)
+    public Definition? Read(JsonObject users, string name)
     {
+        if (users[name] is not { } body)
+        {
+            file.Refuse(file.PlaceOfEmpty(users, name), $"user {name} has no value", "indent its fields below it, or delete the line");
+            return null;
+        }
+
         RefusePassword(name, body);
         if (!fields.Check(body, $"user {name}", Fields)) return null;
 
-        CheckUser(name, body!);
-        var account = AccountOf(name, body!);
+        CheckUser(name, body);
+        var account = AccountOf(name, body);
         if (account.Roles.Count == 0)
             file.Refuse(body, $"user {name} has no permissions", "add one of the fields application, read, append, monitoring or roles");
         if (file.IsRefused) return null;
 
-        return new(new(Kind.User, name), DeclaredUsers.Body(account), file.LocationOf(body!))
+        return new(new(Kind.User, name), DeclaredUsers.Body(account), file.LocationOf(body))
         {
             Account = account,
-            InitialPasswordParameter = body!["initial_password"]?.ToString().Split(':')[1],
+            InitialPasswordParameter = body["initial_password"]?.ToString().Split(':')[1],
         };
     }
 
@@ -58,8 +64,11 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         foreach (var (field, _) in body.AsObject().Where(entry => entry.Value is null))
         {
             var values = field == DeclaredUsers.ApiKeyField ? ApiKeySetting.ChoicesText : "a value, or delete the line";
-            file.Refuse(body, $"{field} of the user {name} has no value", $"write {values}");
+            file.Refuse(file.PlaceOfEmpty(body, field), $"{field} of the user {name} has no value", $"write {values}");
         }
+
+        foreach (var (field, list) in body.AsObject().Where(entry => entry.Value is JsonArray items && items.Contains(null)))
+            file.Refuse(file.PlaceOfEmpty(list!), $"an item under \"{field}\" has no value", "write a value, or delete the item");
 
         var reference = body["initial_password"];
         if (reference is not null && !PasswordReference().IsMatch($"{reference}"))
@@ -159,7 +168,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     /// <summary>Splits the list items into index patterns, as the Reader command does with its argument, and checks each pattern.</summary>
     private List<string> Patterns(JsonNode? list)
     {
-        if (list is JsonArray items && items.Any(item => item is not JsonValue))
+        if (list is JsonArray items && items.Any(item => item is not (null or JsonValue)))
             file.Refuse(list, "an item under \"read\" or \"append\" is not an index name", "write names or patterns, such as shop-*");
 
         var patterns = JsonTree.Texts(list).SelectMany(Split).ToList();

@@ -49,6 +49,7 @@ internal sealed class CompatibilityCheck
         var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
         var componentIndices = unused.Select(component => NewIndex.Of(component, _definitionsById)).Where(IsUnusableInDataStream);
         var declaredTemplates = Declared(Kind.Component).Concat(Declared(Kind.Template));
+        var priorities = new TemplatePriority(_content, Version);
 
         IEnumerable<Incompatibility?> found =
         [
@@ -56,7 +57,8 @@ internal sealed class CompatibilityCheck
             .. Declared(Kind.Ilm).SelectMany(policy => CheckPolicy(policy, indices)),
             .. Declared(Kind.Ilm).SelectMany(CheckAwaitedPolicies),
             .. _declared.Select(CheckBuiltInName),
-            .. Declared(Kind.Template).Select(new TemplatePriority(_content, Version).Check),
+            .. Declared(Kind.Template).Select(priorities.Check),
+            .. priorities.FindHidden([.. Declared(Kind.Template)]),
             .. declaredTemplates.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
             .. declaredTemplates.SelectMany(CheckSynonymSets),
             .. indices.Concat(componentIndices).Select(CheckPlacement),

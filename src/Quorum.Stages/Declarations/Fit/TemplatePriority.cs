@@ -2,7 +2,7 @@ using Quorum.Declarations.Known;
 
 namespace Quorum.Declarations.Fit;
 
-/// <summary>Checks an index template's priority against the built-in templates for logs, metrics and synthetics.</summary>
+/// <summary>Checks an index template's priority against other templates, including the built-in ones for logs and metrics.</summary>
 internal sealed class TemplatePriority(ClusterContent content, Version version)
 {
     private bool IsClusterRead => content.Stored.Count > 0;
@@ -11,6 +11,30 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
         .Where(builtIn => builtIn.Id != template.Id)
         .Select(builtIn => Check(template, builtIn))
         .FirstOrDefault(problem => problem is not null);
+
+    /// <summary>Finds the patterns for which Elasticsearch would always choose another template. Templates are never merged.</summary>
+    /// <param name="declared">The templates that have a file.</param>
+    public IEnumerable<Incompatibility> FindHidden(IReadOnlyList<Definition> declared)
+    {
+        // A template that Quorum has applied either has a file, or is about to be removed.
+        var madeByHand = content.Stored.Values.Where(each => each.Id.Kind == Kind.Template && !content.AppliedRecords.ContainsKey(each.Id));
+        var templates = declared.UnionBy(madeByHand, each => each.Id).ToList();
+        return
+            from template in declared
+            from other in templates
+            where other.Priority > template.Priority
+            from pattern in PatternsOf(template)
+            where PatternsOf(other).Any(otherPattern => Covers(otherPattern, pattern))
+            select new Incompatibility(
+                template,
+                $"this template does not apply to {pattern}, because {other.Id.DisplayName} has a higher priority",
+                $"set a priority above {other.Priority}, and copy from the other template what these indices need");
+    }
+
+    private static IEnumerable<string> PatternsOf(Definition template) => JsonTree.Texts(template.Body["index_patterns"]);
+
+    private static bool Covers(string outer, string inner) =>
+        outer == inner || (outer is [.. var prefix, '*'] && inner.StartsWith(prefix, StringComparison.Ordinal));
 
     private IEnumerable<Definition> BuiltInTemplates()
     {
