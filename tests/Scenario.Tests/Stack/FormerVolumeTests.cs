@@ -64,7 +64,7 @@ public sealed class FormerVolumeTests : LabScenario
         switch (line.Split(' '))
         {
             case ["./build.sh", .. var words, "--profile", "prod"]:
-                await Lab.MustAsync(string.Join(' ', words).Replace("CLUSTER", Lab.ClusterName).Replace("\"/", "'/").Replace("\" ", "' "));
+                await Lab.MustAsync(string.Join(' ', words).Replace("CLUSTER", Lab.ClusterName));
                 break;
             case ["aws", "ec2", "create-tags", "--resources", var volume, "--tags", var tag, "--region", _]:
                 var parts = tag.Split(',', '=');
