@@ -18,7 +18,7 @@ internal static class ApplyArea
         world.Set(inventory);
         world.State.Add(inventory);
         world.Set(new InjectedEc2Faults());
-        world.Set(new SlotBoot(world));
+        world.Set(new SlotBoot(world, new TaggedVolumes(world, inventory).AttachTo));
         GroupInstances.ResumeReplacements(world, inventory);
         var balancers = new NetworkBalancers(world, inventory);
         world.Set(balancers);

@@ -1,6 +1,5 @@
 using System.Text;
 using Quorum.LocalCloud.Apply;
-using Quorum.LocalCloud.Containers;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Protocol;
 using Quorum.LocalCloud.Resources;
@@ -10,7 +9,8 @@ namespace Quorum.LocalCloud.Ec2;
 /// <summary>
 /// Simulates slot.sh, the startup script of a slot's instance. The script reports failures and retries until it succeeds.
 /// </summary>
-internal sealed class SlotBoot(World world)
+/// <param name="attachVolume">Gives an instance the volume that has its slot's tags.</param>
+internal sealed class SlotBoot(World world, Action<InventoryInstance> attachVolume)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
 
@@ -27,7 +27,7 @@ internal sealed class SlotBoot(World world)
         var wasFailing = _bootFailures.Remove(instance.Id);
         if (FindBootFailure(instance) is not { } reason)
         {
-            AttachTaggedVolume(instance);
+            attachVolume(instance);
             return true;
         }
 
@@ -52,28 +52,6 @@ internal sealed class SlotBoot(World world)
 
         var line = _bootFailures.GetValueOrDefault(id, "quorum-slot: ready");
         return new { instanceId = id, output = Convert.ToBase64String(Encoding.UTF8.GetBytes($"[   21.5] quorum-slot[901]: {line}\r\n")) };
-    }
-
-    /// <summary>The script finds its volume by the tags, so a slot gets another volume when somebody has moved them.</summary>
-    private void AttachTaggedVolume(InventoryInstance instance)
-    {
-        var volumes = Inventory.Volumes;
-        var present = volumes.Find(volume => volume.Slot.Length > 0 && volume.Group == instance.Group);
-        var tagged = volumes.Find(
-            volume => volume.Site == instance.Site && volume.Tags.GetValueOrDefault(GraphResource.SlotTag) == instance.Slot);
-        if (present is null || tagged is not { Slot: "" }) return;
-
-        var folder = Inventory.VolumeFolder(instance.Group);
-        SlotVolume.Move(folder, Inventory.VolumeFolder(present.Id));
-        SlotVolume.Move(Inventory.VolumeFolder(tagged.Id), folder);
-        Directory.CreateDirectory(folder);
-        volumes[volumes.IndexOf(present)] = present with { Slot = "" };
-        volumes[volumes.IndexOf(tagged)] = tagged with { Slot = present.Slot };
-        Inventory.MarkChanged();
-
-        var store = world.Get<ResourceStore>();
-        if (store.Graph.Resources.FirstOrDefault(each => each.Id == present.Id) is { } resource)
-            store.Put(resource with { Id = tagged.Id });
     }
 
     private string? FindBootFailure(InventoryInstance instance)
