@@ -76,6 +76,15 @@ public sealed class RestoredIndexRuleTests
         Assert.Equal(nextAction, $"{found}");
     }
 
+    [Theory]
+    [InlineData("0", 0)]
+    [InlineData("30D", 30)]
+    [InlineData("30 d", 30)]
+    [InlineData("-1", null)]
+    [InlineData("30M", null)]
+    public void Time_InAFormOfElasticsearch_IsReadAsItReadsIt(string text, int? days) =>
+        Assert.Equal(days, LifecycleRule.ParseDuration(text)?.Days);
+
     [Fact]
     public void Time_OfAnyText_IsReadOrIgnored() => Gen.String[Gen.Char["09dhms-. "], 0, 30].Seeded().Sample(
         text => !(LifecycleRule.ParseDuration(text) < TimeSpan.Zero) && LifecycleRule.ParseDuration($"9{text.Length}d") is not null,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorum.Input.Values;
 
 namespace Quorum.Elasticsearch;
 
@@ -13,9 +14,6 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
 
     /// <summary>Elasticsearch's own default.</summary>
     private static readonly DiskWatermark Default = new(0.85);
-
-    private static readonly (string Prefix, double Bytes)[] Units =
-        [("p", 1L << 50), ("t", 1L << 40), ("g", 1L << 30), ("m", 1L << 20), ("k", 1L << 10), ("", 1)];
 
     /// <summary>Returns the effective low watermark, or the default if the settings are unknown.</summary>
     public static DiskWatermark Low(ClusterSettings? settings)
@@ -47,8 +45,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
         : Math.Max(UsedShare, 1 - ((Headroom ?? total) / total));
 
     /// <summary>Parses a byte size. Returns null for <c>-1</c>, which means no limit.</summary>
-    internal static double? ParseBytes(string text) =>
-        Units.Select(unit => (Number(text, unit.Prefix + "b") ?? Number(text, unit.Prefix)) * unit.Bytes).FirstOrDefault(size => size >= 0);
+    internal static double? ParseBytes(string text) => EsValue.Bytes(text) is >= 0 and var bytes ? bytes : null;
 
     private static double? Number(string text, string unit)
     {

@@ -1,6 +1,5 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
+using Quorum.Input.Values;
 
 namespace Quorum.Snapshots.Lifecycles;
 
@@ -25,7 +24,7 @@ internal enum NextLifecycleAction
 internal enum SeriesPosition { WriteIndex, RolledOver, Outside }
 
 /// <summary>Predicts what an ILM policy will do to an index right after a restore, such as deleting it because of its age.</summary>
-internal static partial class LifecycleRule
+internal static class LifecycleRule
 {
     /// <summary>
     /// If a policy would delete a restored index within this time, the deletion counts as immediate, because nobody could inspect the index
@@ -55,23 +54,9 @@ internal static partial class LifecycleRule
     /// <returns>Null unless the text is a duration such as <c>30d</c>.</returns>
     internal static TimeSpan? ParseDuration(JsonNode? text)
     {
-        var time = DurationPattern().Match($"{text}");
-        if (!time.Success) return null;
+        if (EsValue.Milliseconds($"{text}") is not (>= 0 and var milliseconds)) return null;
 
-        var unit = time.Groups["unit"].Value switch
-        {
-            "d" => TimeSpan.TicksPerDay,
-            "h" => TimeSpan.TicksPerHour,
-            "m" => TimeSpan.TicksPerMinute,
-            "s" => TimeSpan.TicksPerSecond,
-            "ms" => TimeSpan.TicksPerMillisecond,
-            "micros" => TimeSpan.TicksPerMicrosecond,
-            _ => 1.0 / TimeSpan.NanosecondsPerTick,
-        };
-        var ticks = unit * double.Parse(time.Groups["count"].Value, CultureInfo.InvariantCulture);
-        return TimeSpan.FromTicks(double.ConvertToInteger<long>(ticks));
+        // The conversion saturates, so a duration of more than 29,000 years does not overflow.
+        return TimeSpan.FromTicks(double.ConvertToInteger<long>(milliseconds * TimeSpan.TicksPerMillisecond));
     }
-
-    [GeneratedRegex(@"^(?<count>[0-9]+)(?<unit>d|h|m|s|ms|micros|nanos)\z")]
-    private static partial Regex DurationPattern();
 }
