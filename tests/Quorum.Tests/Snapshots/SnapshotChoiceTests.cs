@@ -44,7 +44,6 @@ public sealed class SnapshotChoiceTests
         {
             var part = choice.Parts.SingleOrDefault(each => each.Request.Indices.Contains(name));
             Assert.Equal(expected[name], part?.Snapshot.Snapshot);
-            Assert.Equal(expected[name], SnapshotChoice.BestSnapshot(history.All, name, Version)?.Snapshot);
             Assert.Equal(part is null, choice.NotInAnySnapshot.Contains(name));
         }
 

@@ -71,13 +71,6 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
             && !request.Features.Except(RestoreSelection.Features(snapshot)).Any();
     }
 
-    /// <summary>Returns the newest snapshot that the nodes can read and that has all shards of the named index, or null.</summary>
-    /// <param name="name">An index, a data stream, or one backing index.</param>
-    public static SnapshotContent? BestSnapshot(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldestNodeVersion) =>
-        RestoreSelection.Candidates(all, RequestFor(name), oldestNodeVersion)
-            .OrderBy(snapshot => ElasticsearchVersion.Parse(snapshot.Version) > oldestNodeVersion)
-            .FirstOrDefault(snapshot => HasAllDocuments(snapshot, name));
-
     /// <summary>Prefers an older snapshot with the raw documents to a newer one with only their downsample.</summary>
     private static SnapshotContent? BestAmong(List<SnapshotContent> candidates, string name) =>
         candidates.Find(snapshot => HasAllDocuments(snapshot, name))

@@ -28,9 +28,6 @@ internal sealed record DamagedIndex(string Name, int ShardCount, int[] MissingSh
 
     public int[] SurvivingShards => [.. Enumerable.Range(0, ShardCount).Except(LostShardNumbers)];
 
-    /// <summary>The shards that can be read now.</summary>
-    public int[] ReadableShards => [.. Enumerable.Range(0, ShardCount).Except(MissingShards)];
-
     public bool IsAllLost => MissingShards.Length == ShardCount;
 
     /// <summary>Returns a name with shards, such as <c>books[0,2]</c>.</summary>
