@@ -21,10 +21,17 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
     /// <returns>The file's path.</returns>
     public string WriteText(string name, string text)
     {
+        var masked = Path.GetExtension(name) == ".json" ? redaction.ApplyToJson(text) : redaction.Apply(text);
+        return WriteUnmasked(name, Encoding.UTF8.GetBytes(masked));
+    }
+
+    /// <summary>Writes a file that has no secret, and whose digest must not change.</summary>
+    internal string WriteUnmasked(string name, byte[] content)
+    {
         var path = PathOf(name);
         try
         {
-            Replace(path, Path.GetExtension(name) == ".json" ? redaction.ApplyToJson(text) : redaction.Apply(text));
+            Replace(path, content);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -58,13 +65,13 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
 
     public StageOutcome? Load(string stage) => ReadJson($"{stage}.json", StageOutcomeJson.Default.StageOutcome);
 
-    private static void Replace(string path, string text)
+    private static void Replace(string path, byte[] content)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         var temporary = $"{path}.{Guid.NewGuid():N}.tmp";
         try
         {
-            File.WriteAllText(temporary, text, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
+            File.WriteAllBytes(temporary, content);
             File.Move(temporary, path, overwrite: true);
         }
         finally

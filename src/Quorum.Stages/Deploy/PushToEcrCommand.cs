@@ -78,7 +78,7 @@ internal sealed record PushToEcrCommand : Command
         var scan = await gate.RequireEachAsync(settings, built.Parts, justPushed: existing is null, run.Progress, run.Cancellation);
 
         var sbom = Sbom.Create(settings, built, uri, digest);
-        var sbomFile = SaveSbom(settings, sbom);
+        var sbomFile = SaveSbom(run.Context.Reports, settings, sbom);
         var addedSbom = await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation);
 
         // Every newly pushed image gets lifecycle protection and an SBOM, so mention them only if an existing image was missing them.
@@ -104,11 +104,10 @@ internal sealed record PushToEcrCommand : Command
     }
 
     /// <returns>The file's path from the repository's root.</returns>
-    private static string SaveSbom(QuorumSettings settings, byte[] sbom)
+    private static string SaveSbom(ArtifactStore reports, QuorumSettings settings, byte[] sbom)
     {
         var name = settings.AreOfKibana ? $"{settings.Product}-{Sbom.FileName}" : Sbom.FileName;
-        var file = Path.Combine(Directory.CreateDirectory(settings.ArtifactsFolder).FullName, name);
-        File.WriteAllBytes(file, sbom);
+        var file = reports.WriteUnmasked(name, sbom);
         return Path.GetRelativePath(settings.Root, file);
     }
 }

@@ -58,7 +58,7 @@ public sealed class SkewedClockTests : LabScenario
 
         while (!roll.IsCompleted)
         {
-            await Lab.PauseAsync();
+            await observer.Clock.Delay(TimeSpan.FromSeconds(1), Lab.Cancellation);
             var stored = await observer.Aws.Ssm.GetParameterAsync(new() { Name = $"{Lab.Settings.ParameterPath}/roll/lock" });
             var record = JsonNode.Parse(stored.Parameter.Value, new() { PropertyNameCaseInsensitive = true })!;
             if ($"{record["token"]}" != "") ages.Add(Lab.Clock.Now - (DateTimeOffset)record["heartbeat"]!);
