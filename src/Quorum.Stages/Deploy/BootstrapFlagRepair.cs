@@ -1,5 +1,6 @@
 using Quorum.Certificates;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;

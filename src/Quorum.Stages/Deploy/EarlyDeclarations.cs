@@ -1,6 +1,6 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster.Deployments;
 using Quorum.Declarations.Deploying;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Pipeline;

@@ -1,8 +1,8 @@
 using Quorum.Certificates;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Deploy.Guards;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Images;

@@ -1,7 +1,7 @@
 using Amazon.EC2.Model;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Clients.Pricing;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;

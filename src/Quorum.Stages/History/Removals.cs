@@ -1,8 +1,8 @@
 using System.Text.Json;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Declarations;
 using Quorum.Declarations.Deploying;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Config;

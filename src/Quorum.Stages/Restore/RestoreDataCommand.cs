@@ -1,3 +1,4 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Declarations;
 using Quorum.Declarations.Deploying;

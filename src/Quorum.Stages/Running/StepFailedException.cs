@@ -1,4 +1,4 @@
-using Quorum.Elasticsearch;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Foundation;
 
 namespace Quorum.Running;

@@ -1,9 +1,9 @@
 using Quorum.Capacity;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Records;
 using Quorum.Declarations.Deploying;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Pipeline;

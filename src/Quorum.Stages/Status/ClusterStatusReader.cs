@@ -1,6 +1,7 @@
 using System.Net;
 using Quorum.Capacity;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;

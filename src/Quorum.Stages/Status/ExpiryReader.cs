@@ -1,8 +1,8 @@
 using Quorum.Alarms;
 using Quorum.Certificates;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster.Expiry;
-using Quorum.Elasticsearch;
 using Quorum.Infra.Alarms;
 using Quorum.Logins;
 using Quorum.Pipeline;

@@ -2,6 +2,7 @@ using System.Net;
 using Amazon.Runtime;
 using Quorum.Capacity;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;

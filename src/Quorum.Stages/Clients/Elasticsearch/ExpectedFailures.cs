@@ -1,7 +1,8 @@
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
-namespace Quorum.Elasticsearch;
+namespace Quorum.Clients.Elasticsearch;
 
 /// <summary>Names the failures that a caller may tolerate. A bug and a cancellation are never among them.</summary>
 internal static class ExpectedFailures

@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;

@@ -1,6 +1,6 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Declarations.Fit;
 using Quorum.Declarations.Simulation;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Images.Config;

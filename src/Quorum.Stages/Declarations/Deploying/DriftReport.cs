@@ -1,6 +1,6 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
-using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;

@@ -1,4 +1,5 @@
 using System.Net;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Pipeline;

@@ -1,6 +1,5 @@
-using Quorum.Elasticsearch;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Foundation;
-
 using static Quorum.Deploy.Guards.GuardPoint;
 
 namespace Quorum.Deploy.Guards;

@@ -1,3 +1,4 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots.Choice;
