@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -185,15 +186,28 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         string[] parts = [$"{Images[0]}-amd64", $"{Images[0]}-arm64"];
         foreach (var part in parts)
         {
-            _copy.Write("name", part);
-            ProcessRun.Must("tar", "-cf", _copy.At("layer.tar"), "-C", _copy.Root, "name");
-            await DockerAsync("import", "--platform", $"linux/{part.Split('-')[^1]}", "layer.tar", part);
+            await LoadImageAsync(part, architecture: part.Split('-')[^1]);
             await DockerAsync("push", part);
             await DockerAsync("rmi", part);
         }
 
         await DockerAsync(["manifest", "create", "--insecure", Images[0], .. parts]);
         await DockerAsync("manifest", "push", "--insecure", Images[0]);
+    }
+
+    /// <summary>Writes the image by hand, because <c>docker import</c> of older engines ignores the architecture.</summary>
+    private Task<string> LoadImageAsync(string image, string architecture)
+    {
+        _copy.Write("name", image);
+        ProcessRun.Must("tar", "-cf", _copy.At("layer.tar"), "-C", _copy.Root, "name");
+        var layer = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(_copy.At("layer.tar"))));
+        _copy.Write("image.json", $$"""
+            { "os": "linux", "architecture": "{{architecture}}", "config": {},
+              "rootfs": { "type": "layers", "diff_ids": ["sha256:{{layer}}"] } }
+            """);
+        _copy.Write("manifest.json", $$"""[{ "Config": "image.json", "RepoTags": ["{{image}}"], "Layers": ["layer.tar"] }]""");
+        ProcessRun.Must("tar", "-cf", _copy.At("image.tar"), "-C", _copy.Root, "manifest.json", "image.json", "layer.tar");
+        return DockerAsync("load", "--input", "image.tar");
     }
 
     private Task<string> LogInAsync() => DockerAsync("login", "--username", "team", "--password", Password, Host);
