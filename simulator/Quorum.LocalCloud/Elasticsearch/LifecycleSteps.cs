@@ -152,8 +152,10 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
 
     private LifecycleProgress? Delete()
     {
-        var isWriteIndex = Rest.StreamOf(index) is { } stream && Rest.WriteIndexOf(state, stream) == index;
-        if (!isWriteIndex) model.DeleteIndex(Master, index.Name);
+        // ILM cannot delete a write index beside other backing indices. If it is the only one, ILM deletes the entire data stream.
+        var stream = Rest.StreamOf(index);
+        var isWriteIndex = stream is not null && Rest.WriteIndexOf(state, stream) == index;
+        if (!isWriteIndex || state.Indices.Count(each => Rest.StreamOf(each) == stream) == 1) model.DeleteIndex(Master, index.Name);
         return null;
     }
 

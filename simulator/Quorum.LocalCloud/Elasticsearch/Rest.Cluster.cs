@@ -183,7 +183,7 @@ public sealed partial class Rest
         ? model.DeleteShutdown(call.Node, call["node"]!)
         : throw RestError.Missing($"node [{call["node"]}] is not currently shutting down");
 
-    // Status and symptom, without details. The only diagnosis is that of a stopped SLM.
+    // Status and symptom, without details. Only SLM has a diagnosis.
     private object HealthReport(RestCall call)
     {
         var state = model.HasMaster(call.Node) ? call.Node.Cluster : null;
@@ -196,9 +196,7 @@ public sealed partial class Rest
                 : ("green", "The cluster has a stable master node"),
             ["shards_availability"] = state is null ? Unknown : Availability(state),
             ["disk"] = state is null || !seesDisks ? Unknown : Disks(state),
-            ["slm"] = state is null ? Unknown
-                : state.SlmMode == "RUNNING" ? ("green", "Snapshot Lifecycle Management is running")
-                : ("yellow", "Snapshot Lifecycle Management is not running"),
+            ["slm"] = state is null ? Unknown : SlmHealth(state),
         };
         string[] order = ["green", "unknown", "yellow", "red"];
         var asked = call["indicator"];
@@ -214,12 +212,10 @@ public sealed partial class Rest
                 {
                     status = each.Value.Status,
                     symptom = each.Value.Symptom,
-                    diagnosis = isVerbose && each is { Key: "slm", Value.Status: "yellow" } ? SlmIsStopped : null,
+                    diagnosis = isVerbose && each is { Key: "slm", Value.Status: "yellow" } ? SlmDiagnosis(state!) : null,
                 }),
         };
     }
-
-    private static readonly object[] SlmIsStopped = [new { cause = "Snapshot Lifecycle Management is stopped" }];
 
     private static readonly (string, string) Unknown = ("unknown", "Could not determine health status.");
 

@@ -66,15 +66,19 @@ public sealed partial class Rest
         }),
     };
 
-    private static Dictionary<string, JsonObject> StreamsInState(IEnumerable<IndexState> indices)
+    private static Dictionary<string, JsonObject> StreamsInState(ClusterState state, IEnumerable<IndexState> indices)
     {
         var streams = new Dictionary<string, JsonObject>();
         foreach (var index in indices)
         {
-            if (StreamOf(index) is not { } name) continue;
+            if (StreamOf(index) is not { } name || streams.ContainsKey(name)) continue;
 
             streams[name] = new() { ["name"] = name };
             if (index.Outline.StreamLifecycle is { } lifecycle) streams[name]["lifecycle"] = JsonNode.Parse(lifecycle);
+            if (index.Outline.StreamOptions is { } options) streams[name]["options"] = JsonNode.Parse(options);
+            if (FailureIndicesOf(state, name) is [_, ..] failureIndices)
+                streams[name]["failure_indices"] =
+                    new JsonArray([.. failureIndices.Select(each => new JsonObject { ["index_name"] = each.Name })]);
         }
 
         return streams;
@@ -102,18 +106,25 @@ public sealed partial class Rest
             NewOutline(state, stream, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
 
         // A data stream keeps the lifecycle that it was created with, even if its template changes later.
-        if (newest is not null) outline = outline with { StreamLifecycle = newest.Outline.StreamLifecycle };
+        if (newest is not null)
+            outline = outline with { StreamLifecycle = newest.Outline.StreamLifecycle, StreamOptions = newest.Outline.StreamOptions };
         return CreateIndex(
             call, $".ds-{stream}-{world.UtcNow.UtcDateTime:yyyy'.'MM'.'dd}-{generation:D6}", settings, outline);
     }
 
-    private UpdateOutcome DeleteStreams(RestCall call, ClusterState state) =>
-        UpdateEach(Streams(state, call).SelectMany(stream => stream), index => model.DeleteIndex(call.Node, index.Name));
+    private UpdateOutcome DeleteStreams(RestCall call, ClusterState state)
+    {
+        var members = Streams(state, call).SelectMany(stream => stream.Concat(FailureIndicesOf(state, stream.Key)));
+        return UpdateEach(members, index => model.DeleteIndex(call.Node, index.Name));
+    }
 
     private Task<RestReply> RollOverAsync(RestCall call)
     {
         var (name, old) = (call["index"]!, "");
         if (call.Json().Count > 0) throw RestError.NotModelled(call, "a body");
+        if (name.EndsWith(FailuresSelector, StringComparison.Ordinal))
+            return RollFailureStoreOverAsync(call, name[..^FailuresSelector.Length]);
+
         return UpdateAsync(
             call,
             state =>
@@ -126,19 +137,21 @@ public sealed partial class Rest
                         "rollover target is a [concrete index] but one of [alias,data_stream] was expected");
                 return RollOver(call, state, name, Target(state));
             },
-            state => new
-            {
-                acknowledged = true,
-                shards_acknowledged = true,
-                old_index = old,
-                new_index = Target(state).Name,
-                rolled_over = true,
-                dry_run = false,
-                conditions = new { },
-            });
+            state => RolloverReply(old, Target(state).Name));
 
         IndexState Target(ClusterState state) => WriteIndexOf(state, name);
     }
+
+    private static object RolloverReply(string oldIndex, string newIndex) => new
+    {
+        acknowledged = true,
+        shards_acknowledged = true,
+        old_index = oldIndex,
+        new_index = newIndex,
+        rolled_over = true,
+        dry_run = false,
+        conditions = new { },
+    };
 
     /// <summary>Creates the next write index of an alias or a data stream, and records the rollover in the old one.</summary>
     internal UpdateOutcome RollOver(RestCall call, ClusterState state, string name, IndexState old)

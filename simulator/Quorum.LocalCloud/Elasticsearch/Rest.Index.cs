@@ -43,7 +43,7 @@ public sealed partial class Rest
         if (missing is not null && !ignoresMissing) throw RestError.IndexNotFound(missing);
 
         return state.Indices.Where(index =>
-            SelectsAny(wanted, [index.Name, StreamOf(index), .. index.Outline.Aliases.Keys]));
+            SelectsAny(wanted, [index.Name, ParentStreamOf(index), .. index.Outline.Aliases.Keys]));
     }
 
     /// <summary>Returns the indices that the request's path selects.</summary>

@@ -31,7 +31,7 @@ public sealed partial class Rest
             aliases = AliasesOf(index),
             mappings = Mappings.Parse(index.Outline.Mappings),
             settings = call.Nest(AllSettings(index)),
-            data_stream = StreamOf(index),
+            data_stream = ParentStreamOf(index),
         });
 
     private static object MappingsOf(RestCall call, ClusterState state) => Find(state, call)
@@ -84,7 +84,14 @@ public sealed partial class Rest
             }
         }
         var lifecycle = parts.Select(part => part?["lifecycle"]).LastOrDefault(given => given is not null);
-        return new() { Mappings = mappings.ToJsonString(), Aliases = aliases, StreamLifecycle = lifecycle?.ToJsonString() };
+        var streamOptions = parts.Select(part => part?["data_stream_options"]).LastOrDefault(given => given is not null);
+        return new()
+        {
+            Mappings = mappings.ToJsonString(),
+            Aliases = aliases,
+            StreamLifecycle = lifecycle?.ToJsonString(),
+            StreamOptions = streamOptions?.ToJsonString(),
+        };
     }
 
     private static void RequireOpen(IndexState index)

@@ -52,17 +52,16 @@ public sealed partial class Rest
         var restored = new List<SnapshotIndex>();
         foreach (var index in content.Where(index => index.Name != SecurityDocuments.Index && !IsKibanaIndex(index.Name)))
         {
-            var parentStream = index.Outline is { IsOutsideStream: true } ? null : StreamOf(index.Name);
+            var parentStream = index.Outline is { IsOutsideStream: true } ? null : StreamOf(index.Name) ?? FailureStreamOf(index.Name);
             var stream = savedState.Streams!.FirstOrDefault(each => each == parentStream && SelectsAny(terms, each));
             if (stream is null && !SelectsAny(terms, index.Name)) continue;
 
-            var name = stream is null || !index.Name.StartsWith(BackingPrefix, StringComparison.Ordinal)
-                ? RestoredName(json, index.Name)
-                : BackingPrefix + RestoredName(json, index.Name[BackingPrefix.Length..]);
+            var keptPrefix = stream is not null && index.Name.StartsWith('.') ? index.Name[..BackingPrefix.Length] : "";
+            var name = keptPrefix + RestoredName(json, index.Name[keptPrefix.Length..]);
             var current = state.Index(name);
             if (savedState.Lacking.ContainsKey(index.Name)) RequirePartialAllowed(call, json, index.Name, current);
 
-            var staysInStream = current is not null && StreamOf(current) is not null;
+            var staysInStream = current is not null && ParentStreamOf(current) is not null;
             var savedOutline = index.Outline ?? IndexOutline.None;
             var outline = savedOutline with
             {

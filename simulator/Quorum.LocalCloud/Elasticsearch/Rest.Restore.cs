@@ -26,7 +26,7 @@ public sealed partial class Rest
                     name = index.Name,
                     aliases = index.Outline.Aliases.Count > 0 ? index.Outline.Aliases.Keys : null,
                     attributes = AttributesOf(index).Order(StringComparer.Ordinal),
-                    data_stream = StreamOf(index),
+                    data_stream = ParentStreamOf(index),
                 },
             aliases =
                 from index in found

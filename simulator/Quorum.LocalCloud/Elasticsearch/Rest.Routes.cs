@@ -85,7 +85,7 @@ public sealed partial class Rest
         new("DELETE", "/_snapshot/{repository}", "cluster:admin/repository/delete", Change(DeleteRepository), "timeout"),
         new("POST", "/_snapshot/{repository}/_verify", "cluster:admin/repository/verify", FromState(VerifyRepository), "timeout"),
         new("GET", "/_snapshot/{repository}/{snapshot}", "cluster:admin/snapshot/get", FromState(Snapshots),
-            "ignore_unavailable order index_details index_names sort size after from_sort_value"),
+            "ignore_unavailable order index_details index_names sort size after from_sort_value verbose"),
         new("PUT|POST", "/_snapshot/{repository}/{snapshot}", "cluster:admin/snapshot/create", TakeSnapshotAsync, "wait_for_completion"),
         new("DELETE", "/_snapshot/{repository}/{snapshot}", "cluster:admin/snapshot/delete", Change(DeleteSnapshot)),
         new("GET", "/_snapshot/{repository}/{snapshot}/_status", "cluster:admin/snapshot/status", FromState(SnapshotStatus)),

@@ -7,6 +7,30 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // Snapshot lifecycle management: policies, and taking one by hand. The schedule itself is SlmSchedule's.
 public sealed partial class Rest
 {
+    /// <summary>The default of <c>slm.health.failed_snapshot_warn_threshold</c>.</summary>
+    private const int UnhealthyFailures = 5;
+
+    private static List<SlmPolicy> UnhealthyPolicies(ClusterState state) =>
+        [.. state.SlmPolicies.Values.Where(policy => policy.FailuresSinceSuccess >= UnhealthyFailures)];
+
+    private static (string, string) SlmHealth(ClusterState state)
+    {
+        if (state.SlmMode != "RUNNING") return ("yellow", "Snapshot Lifecycle Management is not running");
+
+        return UnhealthyPolicies(state).Count is > 0 and var count
+            ? ("yellow", $"Encountered [{count}] unhealthy snapshot lifecycle management policies.")
+            : ("green", "Snapshot Lifecycle Management is running");
+    }
+
+    private static object[] SlmDiagnosis(ClusterState state)
+    {
+        if (state.SlmMode != "RUNNING") return [new { cause = "Snapshot Lifecycle Management is stopped" }];
+
+        var policies = UnhealthyPolicies(state);
+        var causes = policies.Select(policy => $"[{policy.Id}] had [{policy.FailuresSinceSuccess}] repeated failures");
+        return [new { cause = string.Join('\n', causes), affected_resources = new { slm_policies = policies.Select(each => each.Id) } }];
+    }
+
     private static SlmPolicy Policy(RestCall call, ClusterState state) => state.SlmPolicies.GetValueOrDefault(call["id"]!)
         ?? throw RestError.Missing($"snapshot lifecycle policy or policies [{call["id"]}] not found");
 
@@ -49,6 +73,7 @@ public sealed partial class Rest
             {
                 LastSuccess = old?.LastSuccess,
                 LastFailure = old?.LastFailure,
+                FailuresSinceSuccess = old?.FailuresSinceSuccess ?? 0,
             });
         });
 

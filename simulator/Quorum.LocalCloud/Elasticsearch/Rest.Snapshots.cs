@@ -12,6 +12,7 @@ public sealed partial class Rest
 
     private const int MaxMetadataBytes = 1024, SortKeyDigits = 15;
     private static readonly ElasticsearchVersion IndexNamesParamSince = new(8, 3, 0);
+    private static readonly string[] SortingParameters = ["size", "after", "from_sort_value"];
 
     /// <summary>The features whose state a simulated snapshot can contain.</summary>
     private const string SecurityFeature = "security", KibanaFeature = "kibana";
@@ -54,6 +55,7 @@ public sealed partial class Rest
                 throw new RestError(500, "repository_exception", $"[{name}] repository type [s3] does not exist");
             if (repository.IsReadOnly()) return model.PutRepository(call.Node, repository);
             if (call.Flag("verify", true)) files.Verify(repository, state);
+            if (state.Repositories.GetValueOrDefault(name) is { } former && files.IsDisabled(call.Node, former)) former.Snapshots.Clear();
             return model.PutRepository(call.Node, repository with { Snapshots = files.Find(call.Node, repository) ?? [] });
         });
     }
@@ -76,11 +78,35 @@ public sealed partial class Rest
         : files.Find(state.Master!, repository)
             ?? throw new RestError(500, "repository_exception", $"[{repository.Name}] Could not determine repository generation");
 
+    /// <summary>Lists snapshots from the repository's index alone, so it includes those whose own files cannot be read.</summary>
+    private object SnapshotNames(RestCall call, ClusterState state)
+    {
+        if (Array.Find(SortingParameters, name => call.Query(name) is not null) is { } parameter)
+            throw RestError.Invalid($"can't use {parameter} with verbose=false");
+
+        var found = FindSnapshots(call, state).OrderBy(each => each.Snapshot.Name, StringComparer.Ordinal).ToList();
+        var snapshots = found.ConvertAll(each => new
+        {
+            snapshot = each.Snapshot.Name,
+            uuid = each.Snapshot.Uuid,
+            repository = each.Repository.Name,
+            indices = each.Snapshot.Indices,
+            data_streams = Array.Empty<string>(),
+            state = StateOf(each.Snapshot, files.ReadState(call.Node, each.Repository, each.Snapshot)),
+        });
+        return new { snapshots, total = found.Count, remaining = 0 };
+    }
+
+    private static string StateOf(Snapshot snapshot, SnapshotState savedState) =>
+        snapshot.EndedAt is null ? "IN_PROGRESS" : savedState.Lacking.Count > 0 ? "PARTIAL" : "SUCCESS";
+
     /// <summary>Returns the snapshots that the request's path specifies, each with its repository.</summary>
     private IEnumerable<(SnapshotRepository Repository, Snapshot Snapshot)> FindSnapshots(RestCall call, ClusterState state)
     {
         // A request without a snapshot name selects the snapshots that are in progress.
         var name = call["snapshot"] ?? "_current";
+        foreach (var repository in name == "_current" ? [] : FindRepositories(call, state)) files.RequireEnabled(call.Node, repository);
+
         var found = FindRepositories(call, state)
             .Where(repository => name != "_current" || !repository.IsReadOnly())
             .SelectMany(repository => SnapshotsOf(state, repository).Select(snapshot => (Repository: repository, Snapshot: snapshot)))
@@ -97,6 +123,7 @@ public sealed partial class Rest
         if (call.Query("index_names") is not null && call.Node.Version < IndexNamesParamSince)
             throw RestError.Argument($"request [{call.Path}] contains unrecognized parameter: [index_names]");
         if (call.Query("sort") is not (null or "start_time")) throw RestError.NotModelled(call, $"sort={call.Query("sort")}");
+        if (!call.Flag("verbose", otherwise: true)) return SnapshotNames(call, state);
 
         // The token for the next page is the sort key of this page's last snapshot, so paging works even if that snapshot is deleted.
         var isDescending = call.Query("order") == "desc";
@@ -110,6 +137,7 @@ public sealed partial class Rest
         }
 
         MostSnapshotsRead = Math.Max(MostSnapshotsRead, found.Count);
+        found.RemoveAll(each => IsSkippedAsUnreadable(each.Repository, each.Snapshot));
         if (isDescending) found.Reverse();
 
         var rest = call.Query("after") is { } after
@@ -124,6 +152,12 @@ public sealed partial class Rest
             remaining = rest.Count - page.Count,
         };
 
+        bool IsSkippedAsUnreadable(SnapshotRepository repository, Snapshot snapshot)
+        {
+            if (files.FindReadError(call.Node, repository, snapshot) is not { } error) return false;
+            return call.Flag("ignore_unavailable") ? true : throw error;
+        }
+
         string SortKeyOf((SnapshotRepository Repository, Snapshot Snapshot) each) =>
             $"{files.ReadState(call.Node, each.Repository, each.Snapshot).StartedMillis:D15}-{each.Snapshot.Name}";
     }
@@ -132,7 +166,7 @@ public sealed partial class Rest
     {
         var (ended, savedState) = (snapshot.EndedAt, files.ReadState(call.Node, repository, snapshot));
         var failures = savedState.Lacking
-            .SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard })
+            .SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard, reason = "primary shard is not allocated" })
             .ToList();
         var failed = failures.Count;
 
@@ -151,7 +185,7 @@ public sealed partial class Rest
             data_streams = StreamsOf(snapshot, savedState),
             include_global_state = savedState.Global is not null,
             feature_states = Features(snapshot, savedState).Select(feature => new { feature_name = feature.Key, indices = feature }),
-            state = ended is null ? "IN_PROGRESS" : failed > 0 ? "PARTIAL" : "SUCCESS",
+            state = StateOf(snapshot, savedState),
             start_time = Iso(DateTimeOffset.FromUnixTimeMilliseconds(savedState.StartedMillis) - world.Epoch),
             start_time_in_millis = savedState.StartedMillis,
             end_time_in_millis = ended is null ? 0 : savedState.StartedMillis + duration,
@@ -250,8 +284,8 @@ public sealed partial class Rest
     }
 
     /// <summary>
-    /// Takes a snapshot of the current data, and writes its files before any client can see the snapshot. Returns null if the cluster has
-    /// no master.
+    /// Starts a snapshot of the current data, and writes its files before any client can see the snapshot. Its metadata is
+    /// saved again at the end. Returns null if the cluster has no master.
     /// </summary>
     internal static Snapshot? Take(
         ClusterModel model,
@@ -281,9 +315,12 @@ public sealed partial class Rest
                 "snapshot_exception",
                 $"[{repository.Name}:{name}] Indices don't have primary shards [{string.Join(", ", missing.Select(index => index.Name))}]");
         SnapshotFiles.RequireWritable(repository);
-        if (state.Master is not { } master
-            || model.StartSnapshot(master, repository.Name, name, DurationOf(repository, indices), indices, policy) is not { } started)
-            return null;
+        if (state.Master is not { } master) return null;
+
+        files.RequireEnabled(master, repository);
+        var started = model.StartSnapshot(master, repository.Name, name, DurationOf(repository, indices), indices, policy);
+        if (started is null) return null;
+
         var savedState = ClusterModel.StateOf(state);
         files.Save(master, repository, started, ClusterModel.SnapshotContent(indices), savedState with
         {
@@ -291,6 +328,7 @@ public sealed partial class Rest
             Global = withGlobal ? savedState.Global : null,
             Security = IncludesFeature(SecurityFeature) && !SecurityDocuments.AreUnavailable(state) ? savedState.Security : null,
             Streams = [.. streams],
+            AllowsPartial = (bool?)request?["partial"] == true,
             Lacking = missing.ToDictionary(
                 index => index.Name, index => index.Shards.Where(shard => !shard.Primary.Active).Select(shard => shard.Number).ToArray()),
         });

@@ -91,7 +91,7 @@ public sealed partial class Rest
             last_accepted_config = state.VotingConfiguration,
             voting_config_exclusions = state.VotingExclusions.Select(each => new { node_id = each.NodeId, node_name = each.NodeName }),
         },
-        data_stream = new { data_stream = StreamsInState(indices) },
+        data_stream = new { data_stream = StreamsInState(state, indices) },
         stored_scripts = Definitions.Of(state, Definitions.Script) is { Count: > 0 } scripts ? scripts : null,
         indices = indices.ToDictionary(index => index.Name, index => new
         {

@@ -49,6 +49,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         Model.MetadataChanged += schedule.Arm;
         Model.MetadataChanged += new LifecycleRunner(world, Model, _rest).SchedulePolls;
         Model.ShardSnapshotFailed += files.NoteFailure;
+        Model.FinishSnapshot = files.Finish;
         _listeners = new NodeListeners(world, _rest, _securities, Model.FailNode);
         Model.Changed += _rest.Wake;
         Model.HttpOpened += OnHttpOpened;

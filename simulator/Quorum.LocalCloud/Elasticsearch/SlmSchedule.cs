@@ -60,8 +60,9 @@ public sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles f
                 }
                 catch (RestError failed)
                 {
+                    var failure = new SlmRun(now.Name, model.Now, failed.Message);
                     if (state.Master is { } master)
-                        model.PutSlmPolicy(master, now with { LastFailure = new SlmRun(now.Name, model.Now, failed.Message) });
+                        model.PutSlmPolicy(master, now with { LastFailure = failure, FailuresSinceSuccess = now.FailuresSinceSuccess + 1 });
                 }
             }
             After(state, policy);
@@ -76,7 +77,7 @@ public sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles f
         var config = JsonNode.Parse(policy.Definition)?["config"] as JsonObject;
         if (Rest.Take(model, files, state, repository, name, policy.Id, config) is not { } taken)
             return false;
-        return model.PutSlmPolicy(state.Master!, policy with { LastSuccess = new SlmRun(taken.Name, model.Now) })
+        return model.PutSlmPolicy(state.Master!, policy with { LastSuccess = new SlmRun(taken.Name, model.Now), FailuresSinceSuccess = 0 })
             == UpdateOutcome.Done;
     }
 

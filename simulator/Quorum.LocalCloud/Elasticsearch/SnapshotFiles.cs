@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
@@ -17,8 +18,14 @@ public sealed class SnapshotFiles(
 {
     private const string Bucket = "s3://", InfoExtension = ".info", StateExtension = ".state";
 
+    /// <summary>The file that stands for a snapshot's summary. A listing of snapshots fails if it is damaged.</summary>
+    private const string SummaryExtension = ".dat";
+
     // Derived properties of values would be written and never read.
     private static readonly JsonSerializerOptions Json = new() { IgnoreReadOnlyProperties = true };
+
+    /// <summary>What each running snapshot has saved of its indices, by the snapshot's UUID.</summary>
+    private readonly Dictionary<string, IReadOnlyList<SnapshotIndex>> _running = [];
 
     /// <summary>Of an <c>fs</c> repository the path, of an <c>s3</c> one <c>s3://bucket</c>.</summary>
     private static string LocationOf(SnapshotRepository repository) =>
@@ -54,7 +61,11 @@ public sealed class SnapshotFiles(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Unverified($"path [{location}] is not accessible on master node: {e.Message}");
+            throw new RestError(
+                500,
+                "repository_verification_exception",
+                $"[{repository.Name}] path [{location}] is not accessible on master node",
+                CausedBy("i_o_exception", e.Message));
         }
         try
         {
@@ -81,12 +92,108 @@ public sealed class SnapshotFiles(
     {
         var path = PathOf(node, repository, snapshot);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path + ".new", JsonSerializer.Serialize(content, Json));
-        OwnFile.Replace(path + ".new", path);
+        _running[snapshot.Uuid] = content;
+        WriteContent(path, content);
+        File.WriteAllText(Path.ChangeExtension(path, SummaryExtension), snapshot.Name);
         File.WriteAllText(path + StateExtension, JsonSerializer.Serialize(state with { StartedMillis = now().ToUnixTimeMilliseconds() }));
         // Hashes of passwords are in it.
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path + StateExtension, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        WriteInfo(path, snapshot);
+    }
+
+    /// <summary>
+    /// Saves the metadata as it is at the end of a snapshot. The list of indices and their documents are those of its start, so a new index
+    /// is missing, although its predecessor is saved as rolled over. An index that was deleted meanwhile is dropped without a failure.
+    /// </summary>
+    internal Snapshot Finish(ClusterState state, Snapshot snapshot)
+    {
+        if (!_running.Remove(snapshot.Uuid, out var atStart) || FindWriter(state, snapshot) is not var (node, repository)) return snapshot;
+
+        var path = PathOf(node, repository, snapshot);
+        if (!File.Exists(path + StateExtension)) return snapshot;
+
+        var saved = ReadState(node, repository, snapshot);
+        var started = state.ShardSnapshots.Where(each => each.Snapshot == snapshot).Select(each => each.Shard.Index);
+        var surviving = started.Intersect(state.Indices).ToDictionary(index => index.Name);
+        var content = atStart.Where(index => surviving.ContainsKey(index.Name) || !saved.AllowsPartial).Select(WithMetadata).ToList();
+        var finished = snapshot with
+        {
+            Indices = [.. content.Select(index => index.Name)],
+            Shards = content.Sum(index => index.Documents.Count),
+        };
+        if (!content.SequenceEqual(atStart))
+        {
+            WriteContent(path, content);
+            WriteInfo(path, finished);
+        }
+
+        var finalState = saved with
+        {
+            Global = saved.Global is null ? null : ClusterModel.StateOf(state).Global,
+            Streams = [.. saved.Streams!.Intersect(finished.Indices.Select(Rest.StreamOf).OfType<string>())],
+            Lacking = saved.Lacking.IntersectBy(finished.Indices, index => index.Key).ToDictionary(),
+        };
+        File.WriteAllText(path + StateExtension, JsonSerializer.Serialize(finalState));
+        return finished;
+
+        SnapshotIndex WithMetadata(SnapshotIndex index)
+        {
+            if (!surviving.TryGetValue(index.Name, out var live)) return index;
+            if (live.Outline == index.Outline && live.Replicas == index.Replicas && live.Settings.SequenceEqual(index.Settings))
+                return index;
+
+            return index with { Replicas = live.Replicas, Settings = live.Settings.ToDictionary(), Outline = live.Outline };
+        }
+    }
+
+    /// <returns>The error with which a listing of this snapshot fails, or null if its summary can be read.</returns>
+    internal RestError? FindReadError(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot)
+    {
+        var summary = Path.ChangeExtension(PathOf(node, repository, snapshot), SummaryExtension);
+        if (!File.Exists(summary) || File.ReadAllText(summary) == snapshot.Name) return null;
+
+        return new(
+            500,
+            "snapshot_exception",
+            $"[{repository.Name}:{snapshot.Name}/{snapshot.Uuid}] Snapshot could not be read",
+            CausedBy("corrupt_state_exception", "codec header mismatch"));
+    }
+
+    /// <summary>Returns true if the files of all snapshots were deleted behind the cluster's back, which disables a repository.</summary>
+    internal bool IsDisabled(ElasticsearchNode node, SnapshotRepository repository) =>
+        repository.Snapshots.Count > 0
+        && Folder(node, repository) is not null
+        && !repository.Snapshots.Exists(snapshot => File.Exists(PathOf(node, repository, snapshot) + InfoExtension));
+
+    internal void RequireEnabled(ElasticsearchNode node, SnapshotRepository repository)
+    {
+        if (!IsDisabled(node, repository)) return;
+
+        throw new RestError(
+            500,
+            "repository_exception",
+            $"[{repository.Name}] The repository has been disabled to prevent data corruption "
+                + "because its contents were found not to match its expected state.");
+    }
+
+    private static (string, JsonNode?) CausedBy(string type, string reason) =>
+        ("caused_by", new JsonObject { ["type"] = type, ["reason"] = reason });
+
+    private static void WriteContent(string path, IReadOnlyList<SnapshotIndex> content)
+    {
+        File.WriteAllText(path + ".new", JsonSerializer.Serialize(content, Json));
+        OwnFile.Replace(path + ".new", path);
+    }
+
+    private static void WriteInfo(string path, Snapshot snapshot) =>
         File.WriteAllText(path + InfoExtension, JsonSerializer.Serialize(snapshot with { EndedAt = snapshot.StartedAt }, Json));
+
+    /// <summary>Returns the repository of a running snapshot, and a node that can write there.</summary>
+    private (ElasticsearchNode Node, SnapshotRepository Repository)? FindWriter(ClusterState state, Snapshot snapshot)
+    {
+        var repository = state.Repositories.Values.FirstOrDefault(each => each.Snapshots.Contains(snapshot));
+        var node = repository is null ? null : state.Nodes.Find(each => each.Alive && Folder(each, repository) is not null);
+        return node is null ? null : (node, repository!);
     }
 
     /// <summary>The snapshots at the repository's location, whichever cluster took them.</summary>
@@ -105,15 +212,13 @@ public sealed class SnapshotFiles(
     /// <summary>Notes that a running snapshot will lack a shard.</summary>
     internal void NoteFailure(ClusterState state, ShardSnapshot failed)
     {
-        var repository = state.Repositories.Values.FirstOrDefault(each => each.Snapshots.Contains(failed.Snapshot));
-        var node = repository is null ? null : state.Nodes.Find(each => each.Alive && Folder(each, repository) is not null);
-        if (node is null) return;
+        if (FindWriter(state, failed.Snapshot) is not var (node, repository)) return;
 
-        var kept = ReadState(node, repository!, failed.Snapshot);
+        var kept = ReadState(node, repository, failed.Snapshot);
         var lacking = kept.Lacking.ToDictionary();
         var index = failed.Shard.Index.Name;
         lacking[index] = [.. lacking.GetValueOrDefault(index, []).Union([failed.Shard.Number])];
-        var path = PathOf(node, repository!, failed.Snapshot);
+        var path = PathOf(node, repository, failed.Snapshot);
         File.WriteAllText(path + StateExtension, JsonSerializer.Serialize(kept with { Lacking = lacking }));
     }
 
@@ -143,6 +248,8 @@ public sealed class SnapshotFiles(
 
     public void Delete(ElasticsearchNode node, SnapshotRepository repository, Snapshot snapshot)
     {
+        _running.Remove(snapshot.Uuid);
+        File.Delete(Path.ChangeExtension(PathOf(node, repository, snapshot), SummaryExtension));
         File.Delete(PathOf(node, repository, snapshot) + InfoExtension);
         File.Delete(PathOf(node, repository, snapshot) + StateExtension);
         File.Delete(PathOf(node, repository, snapshot));

@@ -3,7 +3,10 @@ namespace Quorum.Models.Elasticsearch;
 // Repositories, snapshots, snapshot policies, users and roles. The model stores these only in the cluster state.
 public sealed partial class ClusterModel
 {
-    private static readonly ElasticsearchVersion FirstToPauseSnapshots = new(8, 13, 0);
+    private static readonly ElasticsearchVersion FirstToPauseSnapshots = new(8, 13, 0), FirstToKeepIlmMode = new(8, 7, 0);
+
+    /// <summary>Saves the metadata of a snapshot whose shards are all saved, and returns the snapshot as the repository lists it.</summary>
+    public Func<ClusterState, Snapshot, Snapshot> FinishSnapshot { get; set; } = (_, snapshot) => snapshot;
 
     /// <summary>Adds a repository or replaces its settings; its snapshots stay.</summary>
     public UpdateOutcome PutRepository(ElasticsearchNode viaNode, SnapshotRepository repository) => Update(viaNode, state =>
@@ -18,8 +21,9 @@ public sealed partial class ClusterModel
     /// Returns the cluster state to store in a snapshot. Serialize the result immediately, because it shares its dictionaries with the live
     /// state.
     /// </summary>
-    public static SnapshotState StateOf(ClusterState state) =>
-        new(new(state.Persistent, state.Definitions, state.SlmPolicies), state.Security.Count > 0 ? state.Security : null);
+    public static SnapshotState StateOf(ClusterState state) => new(
+        new(state.Persistent, state.Definitions, state.SlmPolicies) { Shutdowns = state.Shutdowns, IlmMode = state.IlmMode },
+        state.Security.Count > 0 ? state.Security : null);
 
     /// <summary>Restores cluster state from a snapshot. Each restored part replaces the current part; nothing is merged.</summary>
     public UpdateOutcome RestoreState(ElasticsearchNode viaNode, SnapshotState saved)
@@ -30,6 +34,8 @@ public sealed partial class ClusterModel
             Replace(state.Persistent, saved.Global?.Persistent);
             Replace(state.Definitions, saved.Global?.Definitions);
             Replace(state.SlmPolicies, saved.Global?.SlmPolicies);
+            Replace(state.Shutdowns, saved.Global?.Shutdowns);
+            if (viaNode.Version < FirstToKeepIlmMode && saved.Global?.IlmMode is { } mode) state.IlmMode = mode;
         });
         // An empty settings update causes the restored settings to take effect.
         return outcome == UpdateOutcome.Done && saved.Global is not null ? PutSettings(viaNode, null) : outcome;
@@ -120,11 +126,12 @@ public sealed partial class ClusterModel
     {
         if (Unsaved(state).Any(each => each.Snapshot == snapshot)) return;
 
-        state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
         var repositorySnapshots = state.Repositories.Values.Select(each => each.Snapshots).FirstOrDefault(each => each.Contains(snapshot));
-        if (repositorySnapshots is null) return;
+        var finished = repositorySnapshots is null ? null : FinishSnapshot(state, snapshot);
+        state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
+        if (finished is null) return;
 
-        repositorySnapshots[repositorySnapshots.IndexOf(snapshot)] = snapshot with { EndedAt = Now };
+        repositorySnapshots![repositorySnapshots.IndexOf(snapshot)] = finished with { EndedAt = Now };
         if (CanCommit(state)) Commit(state, metadata: true); else Touch();
         // The snapshot has finished, so the primaries that it included can relocate again.
         Reroute(state);

@@ -21,6 +21,9 @@ public sealed record IndexOutline
     /// <summary>The data stream lifecycle that applies to the index, as JSON, or null if there is none.</summary>
     public string? StreamLifecycle { get; init; }
 
+    /// <summary>The options of the index's data stream, such as its failure store, as JSON. Null if there are none.</summary>
+    public string? StreamOptions { get; init; }
+
     /// <summary>How far ILM has come. A snapshot saves it, and it remains when only the policy's setting is removed.</summary>
     public LifecycleProgress? Lifecycle { get; init; }
 

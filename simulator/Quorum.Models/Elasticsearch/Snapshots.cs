@@ -70,12 +70,22 @@ public sealed record SnapshotState(
 
     /// <summary>The data streams in the snapshot. A stream is not listed if only individual backing indices were saved.</summary>
     public IReadOnlyList<string>? Streams { get; init; }
+
+    /// <summary>True if the snapshot was requested with <c>partial</c>, which lets indices be deleted while it runs.</summary>
+    public bool AllowsPartial { get; init; }
 }
 
 public sealed record GlobalState(
     IReadOnlyDictionary<string, string> Persistent,
     IReadOnlyDictionary<string, string> Definitions,
-    IReadOnlyDictionary<string, SlmPolicy> SlmPolicies);
+    IReadOnlyDictionary<string, SlmPolicy> SlmPolicies)
+{
+    /// <summary>The node shutdown records, by node id. Null in snapshots taken by earlier versions of the simulator.</summary>
+    public IReadOnlyDictionary<string, ShutdownRecord>? Shutdowns { get; init; }
+
+    /// <summary>Only versions before 8.7 restore it. Null in snapshots taken by earlier versions of the simulator.</summary>
+    public string? IlmMode { get; init; }
+}
 
 /// <summary>A snapshot lifecycle policy. Times use the model's virtual clock.</summary>
 /// <param name="Name">The snapshot name with date math unresolved, such as <c>&lt;nightly-{now/d}&gt;</c>.</param>
@@ -96,6 +106,8 @@ public sealed record SlmPolicy(
     public SlmRun? LastSuccess { get; init; }
 
     public SlmRun? LastFailure { get; init; }
+
+    public int FailuresSinceSuccess { get; init; }
 }
 
 public sealed record SlmRun(string Snapshot, TimeSpan At, string? Details = null);
