@@ -46,13 +46,14 @@ internal sealed class IndexExpression(RestCall call, Route route)
     }
 
     private static bool MatchesTerm(string term, IndexState index) =>
-        Privileges.Matches(term, index.Name) || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream));
+        Privileges.Matches(term, index.Name)
+        || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream))
+        || (term.EndsWith(Rest.FailuresSelector, StringComparison.Ordinal)
+            && Rest.FailureStreamOf(index) is { } owner
+            && Privileges.Matches(term, owner + Rest.FailuresSelector));
 
     private bool IsVisibleTo(string wildcard, IndexState index)
     {
-        // In the cluster state, only its exact name selects a failure index.
-        if (Rest.FailureStreamOf(index) is not null && route.Actions is ["cluster:monitor/state"]) return false;
-
         var matchesStream = Rest.StreamOf(index) is { } stream && Privileges.Matches(wildcard, stream);
         var bothStartWithDot = wildcard.StartsWith('.') && index.Name.StartsWith('.');
         var isVisible = IncludesHidden || matchesStream || bothStartWithDot || index.Settings.GetValueOrDefault("index.hidden") != "true";

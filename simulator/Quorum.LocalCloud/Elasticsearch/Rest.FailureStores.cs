@@ -6,7 +6,9 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // The failure stores of data streams. Only a rollover creates a failure index, because rejected documents are not redirected to one.
 public sealed partial class Rest
 {
-    private const string FailurePrefix = ".fs-", FailuresSelector = "::failures";
+    internal const string FailuresSelector = "::failures";
+
+    private const string FailurePrefix = ".fs-";
 
     /// <summary>Returns the data stream of a failure index, or null for any other index.</summary>
     internal static string? FailureStreamOf(IndexState index) => index.Outline.IsOutsideStream ? null : FailureStreamOf(index.Name);

@@ -10,6 +10,7 @@ public sealed partial class Rest
     internal static readonly TimeSpan SnapshotDuration = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(1);
 
+    private const string NoPrimary = "primary shard is not allocated";
     private const int MaxMetadataBytes = 1024, SortKeyDigits = 15;
     private static readonly ElasticsearchVersion IndexNamesParamSince = new(8, 3, 0);
     private static readonly string[] SortingParameters = ["size", "after", "from_sort_value"];
@@ -166,7 +167,7 @@ public sealed partial class Rest
     {
         var (ended, savedState) = (snapshot.EndedAt, files.ReadState(call.Node, repository, snapshot));
         var failures = savedState.Lacking
-            .SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard, reason = "primary shard is not allocated" })
+            .SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard, reason = NoPrimary })
             .ToList();
         var failed = failures.Count;
 

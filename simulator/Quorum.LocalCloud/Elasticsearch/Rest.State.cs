@@ -28,7 +28,10 @@ public sealed partial class Rest
     {
         var wants = Wanted(call, call["metric"], StateMetrics);
         // The state leaves out a name that it does not have. Without any name it has the hidden indices too.
-        IndexState[] indices = call["index"] is null or "_all" ? [.. state.Indices] : [.. new IndexExpression(call, call.Route!).Of(state)];
+        // With any name it leaves out the failure indices, even if the name is theirs.
+        IndexState[] indices = call["index"] is null or "_all"
+            ? [.. state.Indices]
+            : [.. new IndexExpression(call, call.Route!).Of(state).Where(index => FailureStreamOf(index) is null)];
         return new
         {
             cluster_name = state.Name,

@@ -69,8 +69,8 @@ public sealed class Snapshots : Part
     }
 
     /// <summary>
-    /// Expires only noncurrent object versions and abandoned uploads. Current objects must never expire, because Elasticsearch's snapshot
-    /// lifecycle management decides which files are still needed.
+    /// Expires only noncurrent object versions, the delete markers that they leave behind, and abandoned uploads. Current objects must
+    /// never expire, because Elasticsearch's snapshot lifecycle management decides which files are still needed.
     /// </summary>
     private void ExpireLeftovers(BucketVersioning versioning)
     {
@@ -82,6 +82,7 @@ public sealed class Snapshots : Part
                 Id = "superseded",
                 Status = "Enabled",
                 Filter = new BucketLifecycleConfigurationRuleFilterArgs { Prefix = "" },
+                Expiration = new BucketLifecycleConfigurationRuleExpirationArgs { ExpiredObjectDeleteMarker = true },
                 NoncurrentVersionExpiration = new BucketLifecycleConfigurationRuleNoncurrentVersionExpirationArgs
                 {
                     NoncurrentDays = Config.SnapshotVersionDays,

@@ -5,6 +5,7 @@ using Quorum.Running;
 using Quorum.Secrets;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Lifecycles;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.Moving;
 
@@ -44,19 +45,31 @@ internal sealed record MoveInCommand(
     {
         var client = await ClientAsync(run);
         var lifecycles = new RestoredLifecycles(run, client);
+        IReadOnlyList<string> sourceIndices = [];
         try
         {
             var outcome = MoveGiveUp is not null
                 ? await new MoveAbandonment(run, client, Request).RunAsync(Confirm)
-                : await WithRoundAsync(run, client, await SourceOfAsync(run), round => round.RunAsync());
+                : await WithRoundAsync(run, client, await SourceOfAsync(run), RunRoundAsync);
 
             // ILM gets the indices after the move has lifted its write blocks, which would also lift the block of a shrink.
-            return outcome.Warn(await lifecycles.ResumePoliciesAsync());
+            outcome = outcome.Warn(await lifecycles.ResumePoliciesAsync());
+            if (!MoveLast) return outcome;
+
+            var check = new ResultCheck(client, run.Cancellation) { MayBeReadOnly = true, SourceIndices = sourceIndices };
+            return outcome.Warn(await check.RunAsync(lifecycles.Released.FindAll(Request.Selects)));
         }
         catch (MoveRefusedException refusal) when (RestoredLifecycles.MayResumeIlmAfter(run, refusal))
         {
             await lifecycles.TryResumePoliciesAsync();
             throw;
+        }
+
+        async Task<StageOutcome> RunRoundAsync(MoveRound round)
+        {
+            var outcome = await round.RunAsync();
+            sourceIndices = round.SourceIndices;
+            return outcome;
         }
     }
 
@@ -93,8 +106,7 @@ internal sealed record MoveInCommand(
         }
         catch (ElasticsearchException e)
         {
-            var cause = e.Cause is null ? "" : $": {e.Cause}";
-            throw new StageException($"This round of the move failed: {e.Message}{cause}", $"fix the cause, then run {Advice.Rerun}", e);
+            throw new StageException($"This round of the move failed: {e.MessageWithCause}", $"fix the cause, then run {Advice.Rerun}", e);
         }
         finally
         {

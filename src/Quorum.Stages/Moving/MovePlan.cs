@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Choice;
 
@@ -29,6 +30,24 @@ internal sealed record MovePlan(
 
     /// <summary>The indices that any snapshot of the repository holds.</summary>
     public IReadOnlySet<string> IndicesInAnySnapshot { get; init; } = new HashSet<string>();
+
+    /// <summary>The snapshot that was taken before the selected one, or null.</summary>
+    public SnapshotContent? Previous { get; init; }
+
+    /// <summary>
+    /// A warning if the last round misses indices of the previous snapshot. With the old cluster's address, that is an obstacle instead.
+    /// </summary>
+    public IEnumerable<Problem> Gaps
+    {
+        get
+        {
+            if (Previous is null || OldCluster is not null || !Request.IsFinalRound) return [];
+
+            var missing = SnapshotGap.Find(Request.NamesIn(Previous).Intersect(Previous.Indices), Indices, Target.Indices.Keys);
+            var command = Advice.Rerun.With("--move-indices", string.Join('+', missing)).With("--move-snapshot", Previous.Snapshot);
+            return missing is [] ? [] : [SnapshotGap.Warning(Snapshot, Previous, missing, command)];
+        }
+    }
 
     /// <summary>The selected indices in the snapshot, except those that have since been closed or deleted on the old cluster.</summary>
     public List<string> Indices => [.. Request.NamesIn(Snapshot).Except(Streams).Where(index => OldCluster?.IsOpen(index) ?? true)];

@@ -2,6 +2,7 @@ using System.Net;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
@@ -30,6 +31,7 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         {
             OldCluster = oldStateTask is null ? null : await oldStateTask,
             LocalIndices = localIndicesTask is null ? [] : await localIndicesTask,
+            Previous = SnapshotGap.Before(chosen, await snapshotsTask).FirstOrDefault(),
             IndicesInAnySnapshot = (await snapshotsTask).SelectMany(CompleteIndices).ToHashSet(),
         };
     }
@@ -41,7 +43,12 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
     {
         try
         {
-            return await client.SnapshotContentsAsync(Repository, null, cancellation);
+            var unreadable = new UnreadableSnapshots(client, Repository);
+            var listing = client.ContentsOfAsync(Repository, ElasticsearchClient.AllSnapshots, cancellation);
+            var newestFirst = await unreadable.ListAsync(listing, each => each.Snapshot, request.Snapshot, cancellation);
+            var newest = newestFirst.Find(each => request.Snapshot is null && each.IsRestorable && request.NamesIn(each).Count > 0);
+            var refusal = await unreadable.FindNewerAsync(request.Snapshot, newest, "--move-snapshot", before: null, cancellation);
+            return refusal is null ? newestFirst : throw new MoveRefusedException(refusal.What, refusal.Remedy);
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.InternalServerError or HttpStatusCode.BadRequest)
         {

@@ -26,6 +26,9 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     private readonly DateTimeOffset _startedAt = run.Context.Clock.Now;
     private readonly List<KeyValuePair<string, string>> _warnings = [];
 
+    /// <summary>The indices of the snapshot and of the old cluster, selected or not. Known once the round has run.</summary>
+    public IReadOnlyList<string> SourceIndices { get; private set; } = [];
+
     private RestoreWatch Watch => new(client, run.Context.Clock, run.Progress);
 
     private MovedIndices MovedIndices => field ??= new(client, source, request, Watch, run.Cancellation);
@@ -39,7 +42,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var (plan, _) = await PlanAsync(isPreview: true);
         var pending = plan.IndicesToRestore is [] ? "no new documents" : RestoreSelection.Listed(plan.IndicesToRestore);
         var summary = $"would restore {pending} from snapshot {plan.Snapshot.Snapshot}";
-        return StageOutcome.Planned(Name, summary).With([.. _warnings]);
+        return StageOutcome.Planned(Name, summary).With([.. _warnings]).Warn(plan.Gaps);
     }
 
     public async Task<StageOutcome> RunAsync()
@@ -55,6 +58,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         await MovedIndices.FinishInterruptedAsync();
         var (plan, findings) = await PlanAsync(isPreview: false);
+        SourceIndices = [.. plan.Snapshot.Indices, .. plan.OldCluster?.Indices.Keys ?? []];
         var failed = await MovedIndices.RestoreAsync(plan, run.Progress);
         await RequireNoObstaclesAsync(
             plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
@@ -68,7 +72,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var outcome = request.IsFinalRound
             ? await FinishMoveAsync(plan, copies, origins, diffs)
             : await FinishRoundAsync(plan, origins, resyncedIndices);
-        return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
+        return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]).Warn(plan.Gaps);
     }
 
     /// <summary>

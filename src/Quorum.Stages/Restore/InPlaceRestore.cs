@@ -22,6 +22,9 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
     /// <summary>One line for each repaired index that describes its contents.</summary>
     public List<string> ResultLines { get; } = [];
 
+    /// <summary>The names of the repaired indices.</summary>
+    public List<string> Repaired { get; private set; } = [];
+
     private CancellationToken Cancellation => session.Run.Cancellation;
 
     public static async Task<InPlaceRestore> PlanAsync(
@@ -77,21 +80,20 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
         foreach (var index in plan.Damaged) await RepairAsync(index);
 
         string[] names = [.. plan.RepairsToFinish.Select(repair => repair.Index), .. plan.Damaged.Select(index => index.Name)];
-        var repaired = names.Except(_skipped.Select(skipped => skipped.Name)).ToList();
-        var whyYellow = repaired.Count == 0 ? null : await session.Watch.ReplicasAsync(repaired, Cancellation);
+        Repaired = [.. names.Except(_skipped.Select(skipped => skipped.Name))];
+        var whyYellow = Repaired.Count == 0 ? null : await session.Watch.ReplicasAsync(Repaired, Cancellation);
         if (whyYellow is not null) session.Warn(whyYellow);
     }
 
-    /// <exception cref="StageException">Some indices were not repaired. The error gives a next step for each.</exception>
-    public void RequireAllRepaired()
+    /// <summary>Returns an error with a next step for each index that was not repaired, or null if all were.</summary>
+    public Problem? DescribeUnrepaired()
     {
-        if (_skipped.Count == 0) return;
+        if (_skipped.Count == 0) return null;
 
-        foreach (var warning in session.Warnings) session.Run.Output.Say(warning.Value);
         var names = RestoreSelection.Listed(_skipped.Select(skipped => skipped.Name));
         var reasons = string.Concat(_skipped.Select(skipped => $"{Environment.NewLine}  {skipped.Problem.What}"));
         var remedies = _skipped.Select(skipped => skipped.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
-        throw new StageException($"These indices were not repaired: {names}{reasons}", Remedy.Join(remedies));
+        return new($"These indices were not repaired: {names}{reasons}", Remedy.Join(remedies));
     }
 
     private async Task RepairAsync(DamagedIndex index)

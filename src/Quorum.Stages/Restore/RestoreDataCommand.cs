@@ -102,7 +102,7 @@ internal sealed record RestoreDataCommand(
             plans?.RequireConfirmed(Confirm, run.Settings.Consent);
             RequireRenamedAllowed(inPlace, plans, run.Settings.Consent);
             await inPlace.MigrateLegacyRepairsAsync();
-            if (plans is null) return await RepairOnlyAsync(session, inPlace);
+            if (plans is null) return await FinishAsync(session, inPlace, plans, await RepairOnlyAsync(session, inPlace));
 
             var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>
             {
@@ -110,17 +110,37 @@ internal sealed record RestoreDataCommand(
                 return ReplacesState ? await ReapplyAsync(run, cluster, declarations, restored) : restored;
             });
 
-            // ILM gets the indices last: they are verified, and cluster/ has replaced the snapshot's policies.
-            outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).ResumePoliciesAsync());
-            await session.ClearRecordAsync();
-            inPlace.RequireAllRepaired();
-            plans.RequireAllInSnapshots(session.Repository);
-
-            // Warn about templates and pipelines that the restored indices need but the cluster lacks. This check comes last, because the
-            // previous steps may have added them.
-            var indices = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As).ToHashSet();
-            return outcome.Warn(await new IndexDependencies(session.Client, run.Cancellation).WarningsAsync(indices));
+            return await FinishAsync(session, inPlace, plans, outcome);
         }
+    }
+
+    /// <summary>
+    /// Hands the indices back to ILM, and checks the result. That comes last, because the indices are verified by now, and
+    /// <c>cluster/</c> has replaced the snapshot's policies and templates.
+    /// </summary>
+    /// <exception cref="StageException">The result is incomplete or unsafe. Repeating the restore would not change that.</exception>
+    private async Task<StageOutcome> FinishAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans, StageOutcome outcome)
+    {
+        var (run, problems) = (session.Run, session.Problems);
+        problems.AddRange(await new LiveRetentions(session).CheckAsync(session.Record));
+        outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).ResumePoliciesAsync());
+
+        var check = new ResultCheck(session.Client, run.Cancellation)
+        {
+            AreCopies = Request.Prefix != "",
+            DescribeMissing = missing => plans?.DescribeMissing(missing) ?? [],
+        };
+        problems.AddRange([.. await check.RunAsync([.. inPlace.Repaired, .. plans?.Expected ?? []]), .. plans?.Gaps ?? []]);
+        if (plans is not null)
+            problems.AddRange(await new IndexDependencies(session.Client, run.Cancellation).WarningsAsync(plans.Expected.ToHashSet()));
+        await session.ClearRecordAsync();
+
+        outcome = outcome.Warn(problems.DistinctBy(problem => problem.What).Where(problem => problem.IsWarning));
+        var error = Problem.ToException([inPlace.DescribeUnrepaired(), plans?.DescribeUnavailable(session.Repository), .. problems]);
+        if (error is null) return outcome;
+
+        foreach (var warning in outcome.Facts.Where(fact => fact.Key == StageOutcome.Warning)) run.Progress.Warn(warning.Value);
+        throw new StageException(error.Message, error.Remedy.Then(outcome.Remedy));
     }
 
     /// <summary>
@@ -231,11 +251,11 @@ internal sealed record RestoreDataCommand(
         }
         catch (Exception e) when (e.IsRemoteFailure && e is not StageException)
         {
-            var cause = e is ElasticsearchException { Cause: not null } refused ? $": {refused.Cause}" : "";
-            throw new StageException(
-                $"The restore stopped: {e.Message}{cause}",
-                $"fix the cause, then run {Advice.Rerun}\nsee {Advice.Docs("restore")}",
-                e);
+            var refusal = e as ElasticsearchException;
+            Remedy remedy = $"fix the cause, then run {Advice.Rerun}\nsee {Advice.Docs("restore")}";
+            if (refusal is not null && session is not null)
+                remedy = await DisabledRepository.RemedyAsync(session.Client, session.Repository, refusal, run.Cancellation) ?? remedy;
+            throw new StageException($"The restore stopped: {refusal?.MessageWithCause ?? e.Message}", remedy, e);
         }
         finally
         {
@@ -246,9 +266,6 @@ internal sealed record RestoreDataCommand(
     private async Task<StageOutcome> RepairOnlyAsync(RestoreSession session, InPlaceRestore inPlace)
     {
         await inPlace.RunAsync();
-        foreach (var warning in await new RestoredLifecycles(session.Run, session.Client).ResumePoliciesAsync()) session.Warn(warning);
-        await session.ClearRecordAsync();
-        inPlace.RequireAllRepaired();
         if (inPlace.ResultLines is []) return StageOutcome.Unchanged(Name, "nothing is left to restore").With([.. session.Warnings]);
 
         return StageOutcome.Changed(Name, string.Join("; ", inPlace.ResultLines), ("Snapshot", inPlace.Plan.Snapshots))
@@ -271,7 +288,7 @@ internal sealed record RestoreDataCommand(
         foreach (var plan in plans.All)
         {
             record = await RestoreIndicesAsync(session, plans, plan, record);
-            proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
+            proofs.AddRange(await RestoreProof.ReadExistingAsync(session.Client, plan, run.Progress, run.Cancellation));
         }
 
         // If there are too many results, print only the worst. The summary still counts all indices.
@@ -282,7 +299,7 @@ internal sealed record RestoreDataCommand(
 
         await WarnOfUnfinishedMoveAsync(session, proofs);
         await session.AwaitReplicasAsync(plans);
-        await RequireChecksumsMatchAsync(session, proofs, record);
+        CompareChecksums(session, proofs, record);
         if (record.Undo is not null)
             run.Output.Say($"The global state and feature states from before the restore are kept in snapshot {record.Undo}");
 
@@ -329,17 +346,15 @@ internal sealed record RestoreDataCommand(
 
     private static string? JoinNames(string[] names) => names.Length == 0 ? null : string.Join('+', names);
 
-    private static async Task RequireChecksumsMatchAsync(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
+    private static void CompareChecksums(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
     {
         var mismatchedIndices = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
         if (mismatchedIndices.Count == 0) return;
 
-        // Another run would find the same difference, so the restore does not stay unfinished.
-        await session.ClearRecordAsync();
-        throw new StageException(
+        session.Problems.Add(new(
             $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
                 + $"{RestoreSelection.Listed(mismatchedIndices)}.",
             "if clients have written to these indices since the restore, the difference is expected; "
-                + "otherwise, do not rely on this snapshot: restore the indices from another snapshot under new names");
+                + "otherwise, do not rely on this snapshot: restore the indices from another snapshot under new names"));
     }
 }

@@ -28,12 +28,45 @@ internal sealed class RestorePlanner(RestoreSession session)
             (replaced, target) = await ReplacedData.ReadAsync(session.Client, request, target, Cancellation);
 
         var (choice, snapshots) = await ChooseAsync(request, target);
+        var catalogue = await session.CatalogueAsync();
+        var oldestChosen = choice.Parts.Select(part => part.Snapshot).MinBy(snapshot => snapshot.StartTimeInMillis);
+        if (Record is null) await catalogue.RequireNewestReadableAsync(request.Snapshot, oldestChosen, Cancellation);
+
         var plans = await PlansOfAsync(choice, target);
         if (!session.IsFromOwnRepository) await MountedIndices.RequireNoneAsync(session.Client, plans, Cancellation);
 
         if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
         var state = await new StateRestore(session).PreviewAsync(plans[0]);
-        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis)) { Replaced = replaced };
+        var gaps = await FindGapsAsync(request, plans, catalogue);
+        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis)) { Replaced = replaced, Gaps = gaps };
+    }
+
+    /// <summary>Returns a warning for each snapshot that lacks requested indices of the snapshot before it.</summary>
+    private async Task<List<Problem>> FindGapsAsync(RestoreRequest request, List<RestorePlan> plans, SnapshotCatalogue catalogue)
+    {
+        var gaps = new List<Problem>();
+        var planned = plans.SelectMany(plan => plan.Indices).Select(index => index.Name);
+
+        // An index that is requested by its exact name comes from whichever snapshot has it.
+        var hasWildcard = SnapshotChoice.NeedsFullSnapshot(request);
+        foreach (var plan in plans.Where(plan => hasWildcard || plan.Indices.Any(index => index.Stream is not null)))
+        {
+            var previous = await catalogue.FindFirstAsync(SnapshotGap.Before(plan.Snapshot, catalogue.All), _ => true, Cancellation);
+            if (previous is null) continue;
+
+            var live = plan.Target.Indices.Keys.Select(IndexNameVariants.OriginalName).ToHashSet();
+            var selected = RestoreSelection.Indices(previous, request)
+                .Where(index => !live.Contains(IndexNameVariants.OriginalName(index.As)))
+                .Select(index => index.Name)
+                .Where(index => FullSnapshots.UserIndexNames([index]).Count > 0);
+            var brought = plan.Indices.Select(index => index.Name).ToList();
+            var missing = SnapshotGap.Find(selected, brought, plan.Snapshot.Indices.Concat(planned));
+            if (missing is []) continue;
+
+            gaps.Add(SnapshotGap.Warning(plan.Snapshot, previous, missing, plan.CommandFor(missing, previous.Snapshot)));
+        }
+
+        return gaps;
     }
 
     /// <summary>

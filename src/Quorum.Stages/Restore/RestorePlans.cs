@@ -20,6 +20,12 @@ internal sealed record RestorePlans(
 
     public ReplacedData Replaced { get; init; } = ReplacedData.None;
 
+    /// <summary>The warnings of requested indices that only an earlier snapshot has.</summary>
+    public IReadOnlyList<Problem> Gaps { get; init; } = [];
+
+    /// <summary>The names of the indices that the cluster should have after the restore.</summary>
+    public IEnumerable<string> Expected => All.SelectMany(plan => plan.Indices.Concat(plan.DeletedMembers)).Select(index => index.As);
+
     public IEnumerable<string> Lines() =>
     [
         .. LossLines(),
@@ -29,6 +35,7 @@ internal sealed record RestorePlans(
         .. State.Lines,
         .. All.Skip(1).SelectMany(plan => plan.Lines().Concat(AliasRule.Lines(plan))),
         .. Choice.Lines,
+        .. Gaps.Select(gap => $"  note    {gap.What}"),
         .. All.Any(plan => plan is { Request.Prefix: "", Pending.Count: > 0 }) ? LifecycleHold.PlanLines(First.Target) : [],
     ];
 
@@ -66,15 +73,23 @@ internal sealed record RestorePlans(
         yield return "the old cluster's CA and address; secure settings; Kibana's encryption keys; the nodes' logs and metrics.";
     }
 
-    /// <summary>
-    /// Throws if a requested index was not complete in any snapshot. It is called after everything else has been restored.
-    /// </summary>
-    public void RequireAllInSnapshots(string repository)
+    /// <summary>Returns an error for each snapshot of which restored indices have disappeared again.</summary>
+    public IEnumerable<Problem> DescribeMissing(IReadOnlySet<string> missing) =>
+        from plan in All
+        let lost = plan.Indices.Concat(plan.DeletedMembers).Where(index => missing.Contains(index.As)).ToList()
+        where lost.Count > 0
+        select new Problem(
+            $"The restore has finished, but {RestoreSelection.Listed(lost.Select(index => index.As))} is missing. "
+                + "Something deleted it during the restore, such as the retention of its data stream.",
+            $"if you need it, restore it alone: {plan.CommandFor(lost.Select(index => index.Name), plan.Snapshot.Snapshot)}");
+
+    /// <summary>Returns an error if a requested index was not complete in any snapshot.</summary>
+    public Problem? DescribeUnavailable(string repository)
     {
-        if (Choice.NotInAnySnapshot is []) return;
+        if (Choice.NotInAnySnapshot is []) return null;
 
         var missingNames = RestoreSelection.Listed(Choice.NotInAnySnapshot);
-        throw new StageException(
+        return new(
             $"Restored {this}. But {missingNames} could not be restored: none of the selected snapshots has a complete copy.",
             $"check the name, or index the data again from its source; "
                 + $"to list each snapshot's contents, run {Advice.To("Curl", $"/_snapshot/{repository}/_all")}");

@@ -56,13 +56,16 @@ internal sealed class RestoreSession
     /// <inheritdoc cref="Logins"/>
     public RestoredKeys? Keys { get; private set; }
 
-    /// <summary>The progress that an interrupted run of the same restore saved in SSM, or null if there is none.</summary>
+    /// <summary>The progress that this run or an interrupted run of the same restore saved in SSM, or null if there is none.</summary>
     public RestoreRecord? Record { get; private set; }
 
     /// <summary>True if an earlier run of the same request may already have done some or all of the restore.</summary>
     public bool IsResuming { get; private set; }
 
     public List<KeyValuePair<string, string>> Warnings { get; } = [];
+
+    /// <summary>The problems that do not stop the restore. Those that are not warnings make it fail at its end.</summary>
+    public List<Problem> Problems { get; } = [];
 
     public bool IsFromOwnRepository => Source is null;
 
@@ -142,6 +145,7 @@ internal sealed class RestoreSession
         if (_catalogue is not null) return _catalogue;
 
         var all = await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
+        if (all.Unreadable.Description is { } unreadable) Run.Progress.Warn(unreadable);
         return _catalogue = _request.FinishedBefore is { } time ? all.FinishedBefore(time) : all;
     }
 
@@ -159,7 +163,7 @@ internal sealed class RestoreSession
         var plan = plans.First;
         var isSubset = !remainingRequest.Indices.SequenceEqual(_request.Indices);
         var undoSnapshot = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
-        var record = new RestoreRecord(RecordKey, plan.Snapshot.Snapshot, await ReadAllocationSettingsAsync(), undoSnapshot)
+        var record = new RestoreRecord(RecordKey, plan.Snapshot.Snapshot, await ReadKeptSettingsAsync(), undoSnapshot)
         {
             SnapshotsUntil = plans.SnapshotCutoffMillis,
             Indices = isSubset ? remainingRequest.Indices : null,
@@ -167,12 +171,25 @@ internal sealed class RestoreSession
         if (Logins is not null && !await Logins.IsSecurityIndexDownAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation) };
 
+        if (plan.Features.Contains(RestoreRequest.GlobalState))
+        {
+            var shutdowns = await Client.ShutdownsAsync(Cancellation);
+            record = record with { Shutdowns = shutdowns?.Select(shutdown => shutdown.NodeId).ToArray() };
+            record = await new LiveRetentions(this).AddToAsync(record, FindStateRestore(_storedRecords));
+        }
+
         foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Supersedes).Where(_ => _request.IsWholeCluster))
             _storedRecords = _storedRecords?.Without(KeyOfFullRestore(abandoned));
 
         await SaveAsync(record);
         return record;
     }
+
+    /// <summary>Returns the newest unfinished restore of this cluster's global state, or null.</summary>
+    private RestoreRecord? FindStateRestore(RestoreRecord? records) =>
+        records is null || (records.Retentions is not null && records.Request.StartsWith(ClusterUuid, StringComparison.Ordinal))
+            ? records
+            : FindStateRestore(records.Earlier);
 
     private string KeyOfFullRestore(WorkRecord work)
     {
@@ -203,16 +220,26 @@ internal sealed class RestoreSession
         if (Record is not null) Record = Record with { Refilling = [] };
     }
 
-    /// <summary>Returns the persistent settings that decide where shards may go, and the one that says to start ILM again.</summary>
-    public async Task<Dictionary<string, string>> ReadAllocationSettingsAsync()
+    /// <summary>
+    /// Returns the persistent settings that a global state must not replace: those that decide where shards may go, and the one that says
+    /// why ILM is stopped. If the cluster has live data, they include the retentions of data streams, because nothing can pause those.
+    /// </summary>
+    public async Task<Dictionary<string, string>> ReadKeptSettingsAsync()
     {
         var settings = await Client.SettingsAsync(Cancellation);
-        return settings.Persistent
-            .Where(setting => RestoreRecord.IsAllocationSetting(setting.Key) || setting.Key == LifecycleHold.FormerModeSetting)
-            .ToDictionary();
+        return settings.Persistent.Where(setting => IsKept(setting.Key)).ToDictionary();
+
+        bool IsKept(string setting) =>
+            RestoreRecord.IsAllocationSetting(setting)
+            || setting == LifecycleHold.FormerModeSetting
+            || (!_request.IsWholeCluster && setting.StartsWith(RestoredRetentions.ClusterRetentionPrefix, StringComparison.Ordinal));
     }
 
-    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.PrependTo(_storedRecords?.Without(RecordKey)));
+    public async Task SaveAsync(RestoreRecord record)
+    {
+        await WriteAsync(record.PrependTo(_storedRecords?.Without(RecordKey)));
+        Record = record;
+    }
 
     public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
 

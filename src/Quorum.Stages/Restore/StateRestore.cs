@@ -48,6 +48,7 @@ internal sealed class StateRestore(RestoreSession session)
         if (!plan.Request.IsWholeCluster && plan.Features.Intersect([RestoreRequest.GlobalState, RestoreRequest.Security]).Any())
             lines.Add("  note    before you restore, stop each log shipper (such as Filebeat) that was set up after the snapshot. "
                 + "The restore can remove its ingest pipeline or permissions, and the shipper would then drop log lines");
+        if (plan.Features.Contains(RestoreRequest.GlobalState)) lines.AddRange(LiveRetentions.PlanLines(plan.Target));
         if (LacksKibanaKeys(plan)) lines.Add($"  note    {KibanaKeysWarning}");
         return new(lines, NeedsConfirm: !hasUndoSnapshot && session.Record is null);
     }
@@ -139,15 +140,20 @@ internal sealed class StateRestore(RestoreSession session)
     /// </summary>
     private async Task RestoreGlobalStateAsync(RestoreRecord record)
     {
-        await session.Client.RestoreAsync(
-            session.Repository, record.Snapshot, new([]) { GlobalState = true }, Cancellation);
+        await new LiveRetentions(session).RunStoppedAsync(
+            record, () => session.Client.RestoreAsync(session.Repository, record.Snapshot, new([]) { GlobalState = true }, Cancellation));
         Progress.Report(new(RestoreRequest.GlobalState, "restored"));
 
-        var restored = await session.ReadAllocationSettingsAsync();
+        var restored = await session.ReadKeptSettingsAsync();
         var names = restored.Keys.Union(record.Placement.Keys);
         var previous = names.ToDictionary(name => name, name => record.Placement.GetValueOrDefault(name));
         if (previous.Count > 0) await session.Client.PutSettingsAsync(previous, Cancellation);
         if (previous.Keys.Any(Exclusions.Includes)) await session.Client.ReapplyExclusionsAsync(Cancellation);
+
+        // A snapshot from the middle of a roll has its shutdown records, which would take those nodes out of the load balancer.
+        var shutdowns = await session.Client.ShutdownsAsync(Cancellation) ?? [];
+        foreach (var node in shutdowns.Select(shutdown => shutdown.NodeId).Except(record.Shutdowns ?? []))
+            await session.Client.DeleteShutdownAsync(node, Cancellation);
 
         await session.OwnSnapshots.EnsureAsync(Progress, Cancellation);
         await ReapplyBackupAsync();

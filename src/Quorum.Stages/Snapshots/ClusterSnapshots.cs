@@ -43,7 +43,8 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         }
         catch (ElasticsearchException e)
         {
-            throw new StageException($"The snapshot repository {goal.Name} ({goal.Type}) cannot be used: {e.Message}", WayToUseIt(), e);
+            var remedy = await DisabledRepository.RemedyAsync(client, goal.Name, e, cancellation) ?? WayToUseIt();
+            throw new StageException($"The snapshot repository {goal.Name} ({goal.Type}) cannot be used: {e.Message}", remedy, e);
         }
     }
 
@@ -140,7 +141,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         }
         catch (ElasticsearchException e)
         {
-            throw NotTaken(name, e);
+            throw await NotTakenAsync(name, e, cancellation);
         }
 
         return name;
@@ -164,14 +165,16 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         }
         catch (ElasticsearchException e)
         {
-            throw NotTaken(name, e);
+            throw await NotTakenAsync(name, e, cancellation);
         }
     }
 
-    private StageException NotTaken(string name, ElasticsearchException cause) => new(
-        $"Snapshot {goal.Name}/{name} could not be taken: {cause.Message}",
-        $"check the cluster's state with {Advice.Status}; then {Advice.Snapshot}",
-        cause);
+    private async Task<StageException> NotTakenAsync(string name, ElasticsearchException cause, CancellationToken cancellation)
+    {
+        Remedy checkStatus = $"check the cluster's state with {Advice.Status}; then {Advice.Snapshot}";
+        var remedy = await DisabledRepository.RemedyAsync(client, goal.Name, cause, cancellation) ?? checkStatus;
+        return new($"Snapshot {goal.Name}/{name} could not be taken: {cause.Message}", remedy, cause);
+    }
 
     private SnapshotInfo Judge(SnapshotInfo taken) => taken.Complete
         ? taken
@@ -179,7 +182,8 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             $"Snapshot {goal.Name}/{taken.Snapshot} finished as {taken.State}: {taken.FailedShards} of {taken.Shards} shards failed."
                 + (taken.State == SnapshotStates.Partial
                     ? $" Shards of {RestoreSelection.Listed(taken.Incomplete)} are missing from it; all other indices are saved."
-                    : ""),
+                    : "")
+                + (taken.FirstFailure is { } reason ? $" The first shard failed with: {Redaction.Shared.Apply(reason)}" : ""),
             $"find out why a shard is missing with {Advice.Status}\n"
                 + $"list the failures with {Advice.To("Curl", $"/_snapshot/{goal.Name}/{taken.Snapshot}")}; then {Advice.Snapshot}");
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Running;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Snapshots;
 
@@ -11,7 +12,8 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
     /// <summary>How many of the newest snapshots are listed with a size. Each size needs a request that returns every index.</summary>
     private const int MaxSizes = 20;
 
-    /// <returns>A warning for each repository that could not be read.</returns>
+    /// <returns>A warning for each repository that could not be read, or only in part.</returns>
+    /// <exception cref="StageException">A repository has snapshots, and none of them can be read.</exception>
     public async Task<List<Problem>> PrintAsync()
     {
         var warnings = new List<Problem>();
@@ -21,7 +23,7 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
         {
             try
             {
-                await PrintAsync(repository);
+                if (await PrintAsync(repository) is { } problem) warnings.Add(problem);
             }
             catch (ElasticsearchException failure)
             {
@@ -29,13 +31,14 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
             }
         }
 
-        return warnings;
+        return Problem.ToException(warnings) is { } error ? throw error : warnings;
     }
 
-    private async Task PrintAsync(string repository)
+    private async Task<Problem?> PrintAsync(string repository)
     {
         var summaries = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, run.Cancellation);
-        var snapshots = await summaries.ToListAsync(run.Cancellation);
+        var unreadable = new UnreadableSnapshots(client, repository);
+        var snapshots = await unreadable.ListAsync(summaries, snapshot => snapshot.Snapshot, onlyName: null, run.Cancellation);
         var note = snapshots.Count > MaxSizes ? $" (all are listed, but only the newest {MaxSizes} show a size)" : "";
         run.Output.Say($"repository {repository}: {Words.Count(snapshots.Count, "snapshot")}{note}");
 
@@ -47,6 +50,8 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
             var when = $"{Durations.Day(started)}  {Durations.Text(now - started),9} ago";
             run.Output.Say($"  {when}  {snapshot.State,-11} {size,10}  {snapshot.Snapshot}");
         }
+
+        return unreadable.Description is { } what ? new(what, UnreadableSnapshots.FixRemedy) { IsWarning = snapshots.Count > 0 } : null;
     }
 
     private async Task<string> SizeAsync(SnapshotInfo snapshot)

@@ -16,6 +16,7 @@ using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
+using Quorum.Snapshots;
 using Quorum.Stack.Company;
 using static Quorum.Clients.Aws.TaggedInstances;
 using Failed = Quorum.Smoke.Failed;
@@ -250,7 +251,12 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         try
         {
             var names = (await client.RepositoriesAsync(cancellation)).Select(repository => repository.Name).ToList();
-            foreach (var name in names) await client.VerifyRepositoryAsync(name, cancellation);
+            foreach (var name in names)
+            {
+                await client.VerifyRepositoryAsync(name, cancellation);
+                if (await DisabledRepository.ExplainAsync(client, name, cancellation) is { } disabled) return new Failed(disabled);
+            }
+
             return Reading.List([.. names]);
         }
         catch (ElasticsearchException e)

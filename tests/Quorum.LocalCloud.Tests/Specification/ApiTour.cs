@@ -158,6 +158,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.StreamRetentionsAsync(default));
         await cluster.MustSendAsync("GET", "/_data_stream");
         await Call(() => Client.DataStreamsAsync(default));
+        await Call(() => Client.StreamMembersAsync(default));
+        await Call(() => Client.AliasMembersAsync(default));
         await cluster.MustSendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
         await Call(() => Client.AliasesAsync(default));
         await Call(() => Client.RemoveAliasesAsync("books", ["library"], default));
@@ -179,6 +181,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SnapshotHeadsAsync("backup", "first", default).ToListAsync().AsTask());
         await Call(() => Client.SnapshotSummariesSinceAsync("backup", DateTimeOffset.UnixEpoch, default));
         await Call(() => Client.ContentsOfAsync("backup", "first", default).ToListAsync().AsTask());
+        await Call(() => Client.SnapshotNamesAsync("backup", default));
+        await Call(() => Client.WhyUnlistedAsync("backup", "first", sinceMillis: 0, default));
         await Call(() => Client.SnapshotsAsync("backup", default));
         await Call(() => Client.SnapshotContentsAsync("backup", "first", default));
         await Call(() => Client.RestoreAsync("backup", "first", new(["books"], "copy-$1"), default));

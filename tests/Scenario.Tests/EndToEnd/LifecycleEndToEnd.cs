@@ -39,6 +39,26 @@ internal static class LifecycleEndToEnd
             scenario => scenario.Name_OfAShrunkenIndex_RestoresItFromTheNewestSnapshot("web-*")),
         Of<RenamedIndexTests>("ilm-write-index", "an old write index beside a shrunken index rolls over",
             scenario => scenario.OldWriteIndex_BesideAShrunkenIndex_StillRollsOver()),
+        Of<LongSnapshotRestoreTests>("ilm-mid-rollover", "a series that rolled over during the snapshot works", async scenario =>
+        {
+            await scenario.Stream_ThatRolledOverDuringTheSnapshot_KeepsItsNewWritesAndRollsOverAgain();
+            await ResetAsync(scenario.Lab);
+            await scenario.Alias_ThatRolledOverDuringTheSnapshot_TakesWritesAfterThePrintedRequest();
+        }),
+        Of<StreamMemberTests>("ilm-failure-store", "failure indices are restored and replaced with their stream",
+            scenario => scenario.FailureIndices_InEachRefresh_AreReplacedVerifiedKeptAndReleased()),
+        Of<UnreadableSnapshotTests>("ilm-unreadable", "only an unreadable snapshot that is newer stops a restore", async scenario =>
+        {
+            await scenario.NewestSnapshot_ThatCannotBeRead_IsNamedAndAnOlderOneNeedsItsName();
+            await ResetAsync(scenario.Lab);
+            await scenario.OlderSnapshot_ThatCannotBeRead_StopsNothing();
+        }),
+        Of<RestoredStateTests>("ilm-old-policy", "an older global state deletes no live index", async scenario =>
+        {
+            await scenario.OlderRetention_ThatTheFolderCorrects_DeletesNothingAndIlmRunsAgain();
+            await ResetAsync(scenario.Lab);
+            await scenario.OlderRetention_OutsideTheFolder_KeepsIlmStoppedUntilSomebodyStartsIt();
+        }),
         Of<SavedPhaseTests>("ilm-move", "MoveIn brings shrunken and expired indices, and they stay",
             scenario => scenario.MovedIndices_SavedInADeletePhaseOrShrunken_AllArriveAndStay()),
         Of<SavedPhaseTests>("ilm-repair", "a repaired index does not resume a saved delete phase",
@@ -55,14 +75,16 @@ internal static class LifecycleEndToEnd
     private static EndToEndTest Of<T>(string name, string description, Func<T, Task> run) where T : LifecycleScenario, new() =>
         EndToEndTest.Of<T>(name, description, async scenario =>
         {
-            await ResetAsync(scenario.Ilm);
+            await ResetAsync(scenario.Lab);
             await run(scenario);
         });
 
     /// <summary>Removes what the previous test has left, also if it failed halfway.</summary>
-    private static async Task ResetAsync(Ilm ilm)
+    private static async Task ResetAsync(Lab lab)
     {
+        var ilm = new Ilm(lab);
         await ilm.DeleteAllDataAsync();
+        await lab.SendAsync("POST", "/_ilm/start");
         await ilm.SetAllocationAsync(null);
     }
 
@@ -77,7 +99,7 @@ internal static class LifecycleEndToEnd
     {
         var ilm = new Ilm(lab);
         var series = new ManagedSeries(lab, "cooling", isStream: true) { Replicas = 1 };
-        await ResetAsync(ilm);
+        await ResetAsync(lab);
         await series.BeginAsync();
         await series.ShrinkAsync();
         lab.Set("NodeGroups", TieredNodeGroups);

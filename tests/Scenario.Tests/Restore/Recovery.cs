@@ -20,6 +20,16 @@ internal static class Recovery
         return copy;
     }
 
+    /// <summary>Runs the first printed command that contains the text. A request is confirmed, as the user would be asked to.</summary>
+    public static Task<LabRun> RunPrintedAsync(this Lab lab, LabRun run, string text)
+    {
+        var command = PrintedAdvice.AllCommands(run.Output).FirstOrDefault(words => string.Join(' ', words).Contains(text));
+        Assert.True(command is not null, $"No printed command contains {text}:\n{run.Output}");
+
+        var needsConfirmation = command[0] == "Curl" && !command.Contains("--confirm");
+        return lab.MustAsync(needsConfirmation ? [.. command, "--confirm", Lab.ClusterName] : command);
+    }
+
     /// <summary>Creates an index with documents.</summary>
     public static async Task<IndexDigest> FillAsync(this Lab lab, string index, int count = 12)
     {

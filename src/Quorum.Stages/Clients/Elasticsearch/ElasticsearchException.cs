@@ -51,6 +51,8 @@ public sealed class ElasticsearchException(
     /// <summary>The reason of the innermost <c>caused_by</c>; null when there is none.</summary>
     public string? Cause { get; init; }
 
+    internal string MessageWithCause => Cause is null || Reason.EndsWith(Cause, StringComparison.Ordinal) ? Message : $"{Message}: {Cause}";
+
     /// <summary>
     /// No complete answer, or one that may be another in a moment. 9.x says 429 of some timeouts, after which a call may still take effect.
     /// </summary>

@@ -202,7 +202,7 @@ internal sealed record ElasticsearchAnswer(string Call, Uri Node, HttpStatusCode
                 if (error.ValueKind == JsonValueKind.String) return new(Call, Node, Status, "error", error.GetString() ?? "");
                 var type = error.TryGetProperty("type", out var t) ? t.GetString() : null;
                 var reason = error.TryGetProperty("reason", out var r) ? r.GetString() : null;
-                return new(Call, Node, Status, type ?? "error", reason ?? "no reason given") { Cause = CauseOf(error) };
+                return ErrorOf(type ?? "error", reason ?? "no reason given", CauseOf(error));
             }
         }
         catch (JsonException)
@@ -215,6 +215,19 @@ internal sealed record ElasticsearchAnswer(string Call, Uri Node, HttpStatusCode
         new(
             Call, Node, Status, ElasticsearchException.TypeUnreadable,
             $"the response is not the expected JSON ({inner.Message}); it begins: {Beginning()}", inner);
+
+    /// <summary>
+    /// Adds the root cause to the reason of a repository's failure, because only the cause says what the bucket refused. Other causes can
+    /// quote a document, so the callers decide about them.
+    /// </summary>
+    private ElasticsearchException ErrorOf(string type, string reason, string? cause)
+    {
+        if (cause is null || !Call.Contains(" /_snapshot/", StringComparison.Ordinal))
+            return new(Call, Node, Status, type, reason) { Cause = cause };
+
+        var masked = Redaction.Shared.Apply(cause);
+        return new(Call, Node, Status, type, $"{reason}: {masked}") { Cause = masked };
+    }
 
     private static string? CauseOf(JsonElement error) =>
         error.TryGetProperty("caused_by", out var cause) && cause.ValueKind == JsonValueKind.Object

@@ -85,7 +85,9 @@ public sealed record HealthIndicator(HealthStatus Status, string? Symptom = null
     [JsonInclude]
     internal IReadOnlyList<Explanation>? Diagnosis { get; init; }
 
-    internal sealed record Explanation(string? Cause = null);
+    internal sealed record Explanation(string? Cause = null, Resources? AffectedResources = null);
+
+    internal sealed record Resources(IReadOnlyList<string>? SlmPolicies = null);
 }
 
 /// <summary>One certificate a node uses, from <c>GET /_ssl/certificates</c>.</summary>
@@ -165,6 +167,9 @@ public sealed record SnapshotInfo(string Repository, string Snapshot, string Sta
     /// <summary>The indices of the failed shards.</summary>
     internal IReadOnlyList<string> Incomplete { get; init; } = [];
 
+    /// <summary>Why the first of the failed shards could not be saved.</summary>
+    internal string? FirstFailure { get; init; }
+
     internal bool LacksGlobalState { get; init; }
 
     internal DateTimeOffset? Started { get; init; }
@@ -184,7 +189,7 @@ public sealed record SnapshotRepository(string Name, string Type, IReadOnlyDicti
 
 /// <summary>A snapshot lifecycle policy with its last result.</summary>
 /// <param name="Name">Name pattern of its snapshots, with date math.</param>
-/// <param name="LastFailure">Message of the last failed run; null when none failed.</param>
+/// <param name="LastFailure">Message of the last failed run; null when none failed, or a later run succeeded.</param>
 public sealed record SlmPolicyInfo(
     string Id, string Name, string Schedule, string Repository, string ExpireAfter, int MinCount, int MaxCount, string? LastFailure)
 {

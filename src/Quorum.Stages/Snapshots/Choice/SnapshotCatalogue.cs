@@ -18,10 +18,26 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
     /// <summary>All snapshots, oldest first.</summary>
     public IReadOnlyList<SnapshotContent> All => all;
 
+    public UnreadableSnapshots Unreadable { get; private init; } = new(client, repository);
+
+    private DateTimeOffset? Cutoff { get; init; }
+
     public static async Task<SnapshotCatalogue> ListAsync(ElasticsearchClient client, string repository, CancellationToken cancellation)
     {
         var summaries = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
-        return new(client, repository, await summaries.Select(Placeholder).Reverse().ToListAsync(cancellation));
+        var unreadable = new UnreadableSnapshots(client, repository);
+        var oldestFirst = summaries.Select(Placeholder).Reverse();
+        var listed = await unreadable.ListAsync(oldestFirst, each => each.Snapshot, onlyName: null, cancellation);
+        return new(client, repository, listed) { Unreadable = unreadable };
+    }
+
+    /// <param name="requested">The name or name prefix that the user gave, or null.</param>
+    /// <param name="chosen">The best readable snapshot, or null if there is none.</param>
+    /// <exception cref="StageException">A newer snapshot cannot be read.</exception>
+    public async Task RequireNewestReadableAsync(string? requested, SnapshotContent? chosen, CancellationToken cancellation)
+    {
+        var refusal = await Unreadable.FindNewerAsync(requested, chosen, "--restore-snapshot", Cutoff, cancellation);
+        if (refusal is not null) throw new StageException(refusal.What, refusal.Remedy);
     }
 
     /// <summary>Returns the snapshots that finished before the specified time, and therefore contain no later changes.</summary>
@@ -30,7 +46,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
     {
         var ended = all.FindAll(each => each.IsRestorable);
         var earlier = ended.FindAll(each => each.EndTimeInMillis < time.ToUnixTimeMilliseconds());
-        if (earlier.Count > 0) return new(client, repository, earlier);
+        if (earlier.Count > 0) return new(client, repository, earlier) { Unreadable = Unreadable, Cutoff = time };
 
         var oldestHint = ended is [] ? "" : $" The oldest snapshot finished at {FormatDate(ended.Min(each => each.EndTimeInMillis))}.";
         throw new StageException(
@@ -50,6 +66,8 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
         {
             var eligible = all.FindAll(each => each.EndTimeInMillis <= (finishedByMillis ?? long.MaxValue));
             var candidates = RestoreSelection.Candidates(eligible, request, oldestNodeVersion);
+            if (candidates is []) await RequireNewestReadableAsync(request.Snapshot, chosen: null, cancellation);
+
             var full = SnapshotChoice.NeedsFullSnapshot(request) ? candidates.Find(each => FullSnapshots.IsFull(each, eligible)) : null;
 
             // A snapshot that Quorum did not take may cover only selected indices. To detect that, load the index lists of earlier
@@ -97,7 +115,8 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
     private async Task ReadAsync(List<SnapshotContent> snapshots, CancellationToken cancellation)
     {
         var names = snapshots.Select(each => each.Snapshot).Where(_loadedNames.Add).ToList();
-        await foreach (var content in client.ContentsOfAsync(repository, string.Join(',', names), cancellation))
-            all[all.FindIndex(each => each.Snapshot == content.Snapshot)] = content;
+        var contents = await client.ContentsOfAsync(repository, string.Join(',', names), cancellation).ToListAsync(cancellation);
+        foreach (var content in contents) all[all.FindIndex(each => each.Snapshot == content.Snapshot)] = content;
+        await Unreadable.AddAsync(names.Except(contents.Select(content => content.Snapshot)), cancellation);
     }
 }

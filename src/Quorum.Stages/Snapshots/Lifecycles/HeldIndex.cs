@@ -19,12 +19,17 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
 
     public bool IsInStream { get; init; }
 
+    /// <summary>The data stream that has this index as its write index although the index has rolled over, or null.</summary>
+    public string? StuckStream { get; init; }
+
     public string Name => Index.Name;
 
     public NextLifecycleAction NextAction
     {
         get
         {
+            if (StuckStream is not null) return NextLifecycleAction.DeletesWriteIndex;
+
             var nextAction = LifecycleRule.NextActionOf(Position, Phases, Age);
             return nextAction == NextLifecycleAction.Nothing && !MayResume && !CanRestart ? NextLifecycleAction.CannotRestart : nextAction;
         }
@@ -82,10 +87,17 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         }
     }
 
+    /// <summary>Returns true if ILM would soon delete the index under this retention, if it simply went on from its saved step.</summary>
+    public bool WouldExpireUnder(string? retention)
+    {
+        var waitsForRollover = PolicyRollsOver && !HasRolledOver && Progress.FinalDate is null;
+        return !waitsForRollover && LifecycleRule.IsExpired(Age, retention);
+    }
+
     /// <summary>Returns the one update of settings that ends the hold.</summary>
     public JsonObject ResumeSettings()
     {
-        var settings = new JsonObject { [LifecycleMark.Setting] = null };
+        var settings = new JsonObject { [LifecycleMark.Setting] = null, [LifecycleMark.CopySetting] = null };
         if (Mark.KeepsSkip || Index[IlmSettings.SkipSetting] is not null)
             settings[IlmSettings.SkipSetting] = Mark.KeepsSkip ? "true" : null;
         if (Mark.Policy is not null) settings[IlmSettings.PolicySetting] = KeepsPolicy ? Mark.Policy : null;

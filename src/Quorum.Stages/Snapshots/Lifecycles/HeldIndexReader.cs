@@ -6,17 +6,22 @@ namespace Quorum.Snapshots.Lifecycles;
 /// <summary>Reads the indices that have a <see cref="LifecycleMark"/>, with all that is needed to judge them.</summary>
 internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationToken cancellation)
 {
-    public async Task<List<HeldIndex>> ReadAsync(DateTimeOffset now)
+    public Task<List<HeldIndex>> ReadAsync(DateTimeOffset now) => ReadAsync(now, LifecycleMark.IsMarked);
+
+    /// <summary>Reads the selected indices in the same way, whether or not they have a mark.</summary>
+    public async Task<List<HeldIndex>> ReadAsync(DateTimeOffset now, Func<IndexSettings, bool> isSelected)
     {
-        var marked = (await client.IndexSettingsAsync(cancellation)).Where(LifecycleMark.IsMarked).ToList();
-        if (marked is []) return [];
+        var selected = (await client.IndexSettingsAsync(cancellation)).Where(isSelected).ToList();
+        if (selected is []) return [];
 
         var progress = await client.IlmProgressAsync(cancellation);
-        var paused = marked.ConvertAll(index => new HeldIndex(index, progress.GetValueOrDefault(index.Name, IlmProgress.None), now));
+        var paused = selected.ConvertAll(index => new HeldIndex(index, progress.GetValueOrDefault(index.Name, IlmProgress.None), now));
         if (paused.TrueForAll(index => index.Mark.Policy is null)) return paused;
 
         var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
-        var streamPositions = await PositionsInStreamsAsync();
+        var streams = await client.StreamMembersAsync(cancellation);
+        var streamPositions = PositionsIn(streams);
+        var streamsByWriteIndex = streams.ToDictionary(stream => stream.Value[^1], stream => stream.Key);
         var aliasPositions =
             await PositionsInAliasesAsync(paused.FindAll(index => index.Mark.RolloverAlias is not null && !HasRolledOver(index)));
         return paused.ConvertAll(index => index with
@@ -24,6 +29,7 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
             Phases = policies?[index.Mark.Policy ?? ""]?["policy"]?["phases"],
             IsInStream = streamPositions.ContainsKey(index.Name),
             Position = PositionOf(index),
+            StuckStream = index.Mark.Policy is not null && HasRolledOver(index) ? streamsByWriteIndex.GetValueOrDefault(index.Name) : null,
         });
 
         SeriesPosition PositionOf(HeldIndex index)
@@ -37,9 +43,8 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
 
     private static bool HasRolledOver(HeldIndex index) => index.Mark.IsIndexingComplete || index.Progress.RolledOverAt is not null;
 
-    private async Task<Dictionary<string, SeriesPosition>> PositionsInStreamsAsync()
+    private static Dictionary<string, SeriesPosition> PositionsIn(IReadOnlyDictionary<string, string[]> streams)
     {
-        var streams = await client.DataStreamsAsync(cancellation);
         var positions =
             from backing in streams.Values
             from index in backing

@@ -11,10 +11,19 @@ namespace Quorum.Snapshots.Lifecycles;
 /// </summary>
 internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToken cancellation)
 {
-    /// <summary>The persistent cluster setting that has ILM's former mode while Quorum keeps ILM stopped.</summary>
+    /// <summary>
+    /// The persistent cluster setting that says why Quorum keeps ILM stopped. If it is <see cref="Running"/>, the next restore or move that
+    /// finishes starts ILM again. No release starts ILM for any other value.
+    /// </summary>
     public const string FormerModeSetting = "cluster.metadata.quorum.ilm-mode";
 
-    private const string Running = "RUNNING";
+    public const string Running = "RUNNING";
+
+    /// <summary>ILM was running, and waits until the policies of a restored global state have been checked.</summary>
+    public const string RestoringState = "RESTORING_STATE";
+
+    /// <summary>The restored policies would delete live indices, so a person must start ILM. The policies follow this prefix.</summary>
+    public const string KeptStoppedPrefix = "KEPT_STOPPED ";
 
     /// <summary>Returns what the printed plan says about the hold.</summary>
     public static string[] PlanLines(RestoreSite target) => target.Nodes.All(SupportsIlmSkip)
@@ -44,7 +53,12 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
     }
 
     /// <summary>Returns the settings for an index that has no policy. ILM ignores it, but its saved progress must still go.</summary>
-    public static JsonObject MarkOnlySettings(LifecycleMark mark) => new() { [LifecycleMark.Setting] = $"{mark}" };
+    public static JsonObject MarkOnlySettings(LifecycleMark mark)
+    {
+        var settings = new JsonObject { [LifecycleMark.Setting] = $"{mark}" };
+        if (mark.Policy is not null) settings[LifecycleMark.CopySetting] = $"{mark}";
+        return settings;
+    }
 
     /// <summary>Starts ILM again if this run or an earlier one has stopped it.</summary>
     public async Task EndAsync()
@@ -58,12 +72,15 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
     public async Task<bool> IsActiveAsync() =>
         await HasStoppedIlmAsync() || (await client.IndexSettingsAsync(cancellation)).Any(LifecycleMark.IsMarked);
 
-    public async Task<bool> HasStoppedIlmAsync() =>
-        $"{(await client.ExplicitSettingsAsync(cancellation))["persistent"]?[FormerModeSetting]}" == Running;
+    /// <returns>The value of <see cref="FormerModeSetting"/>, or an empty string if it is not set.</returns>
+    public async Task<string> FormerModeAsync() =>
+        $"{(await client.ExplicitSettingsAsync(cancellation))["persistent"]?[FormerModeSetting]}";
+
+    public Task SaveFormerModeAsync(string? mode) =>
+        client.PutSettingsAsync(new Dictionary<string, string?> { [FormerModeSetting] = mode }, cancellation);
+
+    private async Task<bool> HasStoppedIlmAsync() => await FormerModeAsync() == Running;
 
     private static bool SupportsIlmSkip(NodeInfo node) =>
         ElasticsearchVersion.Parse(node.Version) is { Major: 8, Minor: >= 19 } or { Major: 9, Minor: >= 1 } or { Major: > 9 };
-
-    private Task SaveFormerModeAsync(string? mode) =>
-        client.PutSettingsAsync(new Dictionary<string, string?> { [FormerModeSetting] = mode }, cancellation);
 }

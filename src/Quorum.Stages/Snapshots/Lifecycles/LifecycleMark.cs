@@ -17,6 +17,11 @@ internal sealed record LifecycleMark
 {
     public const string Setting = "index.routing.allocation.exclude.quorum_restore";
 
+    /// <summary>
+    /// Holds a copy of a mark that names a policy. A snapshot of a marked index may lack the policy, and restoring it overwrites the mark.
+    /// </summary>
+    public const string CopySetting = "index.routing.allocation.exclude.quorum_restore_copy";
+
     private static readonly JsonSerializerOptions Format = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
 
     /// <summary>The mark of an index about which nothing is known before it is restored.</summary>
@@ -42,6 +47,10 @@ internal sealed record LifecycleMark
 
     public static bool IsMarked(IndexSettings index) => index[Setting] is not null;
 
+    /// <summary>Returns true if only the copy of an earlier mark knows the index's policy.</summary>
+    public static bool HasOnlyACopy(IndexSettings index) =>
+        index[CopySetting] is not null && string.IsNullOrEmpty(index[IlmSettings.PolicySetting]) && index[Setting] == $"{Blank}";
+
     /// <summary>Reads a mark. A damaged one counts as blank, so that its index is still judged.</summary>
     public static LifecycleMark Parse(string? text)
     {
@@ -54,7 +63,7 @@ internal sealed record LifecycleMark
     /// <summary>Returns the index's mark, completed from its settings and its progress.</summary>
     public static LifecycleMark Of(IndexSettings index, IlmProgress progress)
     {
-        var mark = Parse(index[Setting]);
+        var mark = Parse(index[HasOnlyACopy(index) ? CopySetting : Setting]);
         if (mark.IsRecorded) return mark;
 
         var policy = mark.Policy ?? SettingOrNull(IlmSettings.PolicySetting);

@@ -18,6 +18,9 @@ internal enum NextLifecycleAction
 
     /// <summary>The snapshot caught the index in the middle of a phase, and the policy would get stuck if it began again.</summary>
     CannotRestart,
+
+    /// <summary>The index has rolled over, but is still its stream's write index. ILM would delete it with all new writes.</summary>
+    DeletesWriteIndex,
 }
 
 /// <summary>The place of an index in its data stream or rollover alias.</summary>
@@ -42,12 +45,15 @@ internal static class LifecycleRule
                 return age >= ParseDuration(rollover["max_age"]) ? NextLifecycleAction.RollsOver : NextLifecycleAction.Nothing;
         }
 
-        var deletion = phases?["delete"];
-        if (deletion?["actions"]?["delete"] is null) return NextLifecycleAction.Nothing;
-
-        var minAge = ParseDuration(deletion["min_age"]) ?? TimeSpan.Zero;
-        return age + ImminentDeletionWindow >= minAge ? NextLifecycleAction.IsDeleted : NextLifecycleAction.Nothing;
+        return IsExpired(age, RetentionOf(phases)) ? NextLifecycleAction.IsDeleted : NextLifecycleAction.Nothing;
     }
+
+    /// <returns>The age at which the policy deletes an index, such as <c>30d</c>, or null if it deletes nothing.</returns>
+    public static string? RetentionOf(JsonNode? phases) =>
+        phases?["delete"]?["actions"]?["delete"] is null ? null : $"{phases["delete"]!["min_age"] ?? "0ms"}";
+
+    public static bool IsExpired(TimeSpan age, string? retention) =>
+        retention is not null && age + ImminentDeletionWindow >= (ParseDuration(retention) ?? TimeSpan.Zero);
 
     public static JsonNode? RolloverOf(JsonNode? phases) => phases?["hot"]?["actions"]?["rollover"];
 

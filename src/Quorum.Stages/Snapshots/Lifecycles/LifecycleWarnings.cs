@@ -14,19 +14,34 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
         let names = string.Join(',', batch.Split(',').Select(Uri.EscapeDataString))
         select (Remedy)$"{purpose}: {Superuser.Curl("POST", $"/{names}/_ilm/remove")}");
 
-    public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
+    /// <param name="policies">What each policy would do, such as "logs deletes after 7d instead of 90d".</param>
+    public static Problem KeptStopped(string policies) => new(
+        $"ILM is stopped, and no index rolls over, because the policies of a restored global state would delete live indices: {policies}",
+        $"correct each policy: declare it in cluster/ilm and run {Advice.Deploy}, or store it again as you did before\n"
+            + $"when the retentions are right, start ILM: {Superuser.Curl("POST", "/_ilm/start")}");
+
+    /// <summary>Returns a warning if Quorum keeps ILM stopped, or away from one of the indices.</summary>
+    public async Task<Problem?> FindHoldAsync(IEnumerable<IndexSettings> indices)
     {
         const string until = "until RestoreData or MoveIn has finished";
-        var isIlmStoppedTask = new LifecycleHold(client, cancellation).HasStoppedIlmAsync();
+        var formerMode = await new LifecycleHold(client, cancellation).FormerModeAsync();
+        var isStopped = formerMode != "" && await client.IlmModeAsync(cancellation) != LifecycleHold.Running;
+        if (isStopped && formerMode.StartsWith(LifecycleHold.KeptStoppedPrefix, StringComparison.Ordinal))
+            return KeptStopped(formerMode[LifecycleHold.KeptStoppedPrefix.Length..]) with { IsWarning = true };
+        if (isStopped) return Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}");
+
+        var paused = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
+        return paused is [] ? null : Problem.Warning($"ILM does not manage {RestoreSelection.Listed(paused)} {until}");
+    }
+
+    public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
+    {
+        var holdTask = FindHoldAsync(indices);
         var dueForDeletionTask = FindDueForDeletionAsync(indices.Where(index => !LifecycleMark.IsMarked(index)));
-        await Task.WhenAll(isIlmStoppedTask, dueForDeletionTask);
+        await Task.WhenAll(holdTask, dueForDeletionTask);
 
         var warnings = new List<Problem>();
-        var paused = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
-        if (await isIlmStoppedTask)
-            warnings.Add(Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}"));
-        else if (paused is not []) warnings.Add(Problem.Warning($"ILM does not manage {RestoreSelection.Listed(paused)} {until}"));
-
+        if (await holdTask is { } hold) warnings.Add(hold);
         if (await dueForDeletionTask is [_, ..] dueForDeletion)
             warnings.Add(Problem.Warning(
                 "these indices have no ILM policy, but are still in the delete phase of an earlier one, "

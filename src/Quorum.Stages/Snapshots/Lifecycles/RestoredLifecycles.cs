@@ -15,13 +15,26 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
 {
     private readonly List<string> _warnings = [];
 
+    /// <summary>The indices whose hold has been ended.</summary>
+    public List<string> Released { get; } = [];
+
     private CancellationToken Cancellation => run.Cancellation;
 
     /// <returns>The warnings about what the policies will do, and what they will no longer do.</returns>
     public async Task<IReadOnlyList<string>> ResumePoliciesAsync()
     {
-        var paused = await new HeldIndexReader(client, Cancellation).ReadAsync(run.Context.Clock.Now);
+        var reader = new HeldIndexReader(client, Cancellation);
+        var paused = await reader.ReadAsync(run.Context.Clock.Now);
         await ArchivedSettings.ClearAsync(client, paused.Select(index => index.Index), _warnings.Add, Cancellation);
+        if (paused.Where(index => LifecycleMark.HasOnlyACopy(index.Index)).Select(index => index.Name).ToList() is [_, ..] recovered)
+            _warnings.Add($"{RestoreSelection.Listed(recovered)} had no ILM policy in the snapshot, because a restore or a move was "
+                + "unfinished when it was taken; Quorum went by the policy that this earlier run had noted");
+
+        if (paused.FindAll(index => index.StuckStream is not null) is [_, ..] stuck)
+        {
+            await RollOverAsync(stuck);
+            paused = await reader.ReadAsync(run.Context.Clock.Now);
+        }
 
         var changed = paused.FindAll(index => index.LosesProgress || index.LosesPolicy);
         await ChangeAsync(changed, index => LifecycleHold.MarkOnlySettings(index.Mark with { IsRecorded = true }));
@@ -29,6 +42,7 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         Report(paused);
         await client.RemoveIlmAsync(changed.Where(index => index.LosesProgress).Select(index => index.Name), Cancellation);
         await ChangeAsync(paused, index => index.ResumeSettings());
+        Released.AddRange(paused.Select(index => index.Name));
 
         await new LifecycleHold(client, Cancellation).EndAsync();
         return _warnings;
@@ -53,6 +67,39 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         {
             run.Progress.Warn($"ILM may stay paused until you run this command again, because a request failed: {failure.Message}");
         }
+    }
+
+    /// <summary>
+    /// Gives a new write index to each data stream that rolled over while the snapshot ran. The snapshot lacks the index that this rollover
+    /// created, and ILM rolls no index over twice.
+    /// </summary>
+    private async Task RollOverAsync(List<HeldIndex> writeIndices)
+    {
+        // Clients may have written to these indices since they were restored, so their age must begin again.
+        var now = $"{run.Context.Clock.Now.ToUnixTimeMilliseconds()}";
+        await ChangeAsync(
+            writeIndices,
+            index => LifecycleHold.MarkOnlySettings(index.Mark with { IsRecorded = true, IsIndexingComplete = true, Origin = now }));
+
+        var rolledOver = new List<string>();
+        foreach (var stream in writeIndices.Select(index => index.StuckStream!))
+        {
+            try
+            {
+                await client.RollOverAsync(stream, Cancellation);
+                rolledOver.Add(stream);
+            }
+            catch (ElasticsearchException failure)
+            {
+                // The caller reads the stream again, and detaches the index if it is still the write index.
+                _warnings.Add($"the rollover of the data stream {stream} failed: {failure.Reason}");
+            }
+        }
+
+        if (rolledOver is []) return;
+
+        _warnings.Add($"Quorum rolled over the data stream {RestoreSelection.Listed(rolledOver)}, because the snapshot lacks its newest "
+            + "write index. The age of the last restored backing index counts from now");
     }
 
     /// <summary>A backing index falls under its stream's own retention as soon as it has no policy, even for a moment.</summary>
@@ -89,6 +136,7 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
     {
         NextLifecycleAction.Stalls => "the policy cannot roll over a former write index",
         NextLifecycleAction.IsDeleted => "the policy would delete the restored data at once",
+        NextLifecycleAction.DeletesWriteIndex => "its data stream cannot roll over, so the policy would delete the stream's new writes",
         NextLifecycleAction.CannotRestart =>
             "the saved step is not safe to resume, and the policy cannot repeat its rollover or downsample",
         _ => null,

@@ -12,12 +12,15 @@ namespace Quorum.Snapshots.Lifecycles;
 /// </summary>
 internal sealed class RestoredRetentions(ElasticsearchClient client, IClock clock, Action<string> warn)
 {
-    private const string ClusterRetentionPrefix = "data_streams.lifecycle.retention";
+    public const string ClusterRetentionPrefix = "data_streams.lifecycle.retention";
+
+    /// <summary>The retention of a failure store, unless the stream or the cluster sets another.</summary>
+    private static readonly TimeSpan FailureRetention = TimeSpan.FromDays(30);
 
     /// <summary>True for indices that are about to lose their ILM policy.</summary>
     public bool IgnoresPolicies { get; init; }
 
-    /// <param name="names">The restored backing indices.</param>
+    /// <param name="names">The restored backing and failure indices.</param>
     public async Task ResetAgesAsync(HashSet<string> names, CancellationToken cancellation)
     {
         if (names.Count == 0) return;
@@ -25,7 +28,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         var retentions = await RetentionsAsync(cancellation);
         if (retentions.Count == 0) return;
 
-        var streams = await client.DataStreamsAsync(cancellation);
+        var streams = await client.StreamMembersAsync(cancellation);
         var indices = await client.IndexSettingsAsync(cancellation);
         foreach (var (stream, retention) in retentions)
         {
@@ -49,7 +52,9 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         var retentions = new Dictionary<string, TimeSpan>();
         foreach (var (stream, streamRetention) in await client.StreamRetentionsAsync(cancellation))
         {
-            TimeSpan?[] limits = [LifecycleRule.ParseDuration(streamRetention) ?? ClusterRetention("default"), ClusterRetention("max")];
+            var isFailureStore = stream.EndsWith(ElasticsearchClient.FailuresSelector, StringComparison.Ordinal);
+            var byDefault = isFailureStore ? ClusterRetention("failures_default") ?? FailureRetention : ClusterRetention("default");
+            TimeSpan?[] limits = [LifecycleRule.ParseDuration(streamRetention) ?? byDefault, ClusterRetention("max")];
             if (limits.Min() is { } shortest) retentions[stream] = shortest;
         }
 

@@ -100,6 +100,7 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
             .OrderByDescending(snapshot => snapshot.Snapshot == snapshotName)
             .ThenByDescending(snapshot => snapshot.StartTimeInMillis);
         var newest = await snapshots.FindFirstAsync(selected, snapshot => HasCompleteCopy(snapshot, index.Name), cancellation);
+        await snapshots.RequireNewestReadableAsync(snapshotName, newest, cancellation);
         if (newest is null) return null;
 
         var detailed = await context.Client.SnapshotContentsAsync(RepairContext.Repository, newest.Snapshot, cancellation);

@@ -72,10 +72,11 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
     public static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
-    /// <summary>Returns true if the pattern selects the index. A data stream's name also selects its backing indices.</summary>
+    /// <summary>Returns true if the pattern selects the index. A data stream's name also selects its backing and failure indices.</summary>
     public static bool SelectsName(string pattern, string index)
     {
-        if (pattern == index || Matches($"*.ds-{pattern}-????.??.??-??????", index)) return true;
+        var member = $"{pattern}-????.??.??-??????";
+        if (pattern == index || Matches($"*.ds-{member}", index) || Matches($".fs-{member}", index)) return true;
 
         return Matches(pattern, index) && (RestoreSelection.IsUserData(index) || pattern[0] == '.');
     }

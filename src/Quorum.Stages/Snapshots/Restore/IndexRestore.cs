@@ -1,3 +1,4 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots.Choice;
@@ -33,14 +34,17 @@ internal sealed class IndexRestore(
         await StartPendingAsync(plan, cancellation);
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         WarnOfIndicesNotInStream(plan, plan.DropIndicesNotInStream(settings.ContainsKey));
+
+        // A stream's own retention ignores every hold, and can delete a member at any moment, so the ages come first.
+        var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
+        var members = plan.Indices.Where(index => index.Stream is not null).Select(index => index.As).ToHashSet();
+        await ArchivedSettings.ClearAsync(client, restored.Where(index => members.Contains(index.Name)), warn, cancellation);
+        await new RestoredRetentions(client, watch.Clock, warn).ResetAgesAsync(members, cancellation);
+
         await RestartUnplaceableAsync(plan, settings, cancellation);
         await OnAliasesSetUpAsync();
-
-        var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
-        await ArchivedSettings.ClearAsync(client, restored, warn, cancellation);
+        await ArchivedSettings.ClearAsync(client, restored.Where(index => !members.Contains(index.Name)), warn, cancellation);
         if (ReducesReplicas) await SurplusReplicas.RemoveAsync(client, plan.Target, restored, warn, cancellation);
-        var backing = plan.Indices.Where(index => index.Stream is not null).Select(index => index.As);
-        await new RestoredRetentions(client, watch.Clock, warn).ResetAgesAsync([.. backing], cancellation);
         WarnOfLoneBackingIndices(plan);
 
         try
@@ -94,7 +98,8 @@ internal sealed class IndexRestore(
         var ilmPauseSettings = plan.Request.Prefix == ""
             ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Target, LifecycleMark.Blank)
             : LifecycleHold.MarkOnlySettings(LifecycleMark.Blank);
-        var restoreRequest = plan.Order with { Names = names, IgnoredSettings = droppedFilters, Settings = ilmPauseSettings };
+        string[] ignored = plan.Request.Prefix == "" ? droppedFilters : [.. droppedFilters, LifecycleMark.CopySetting];
+        var restoreRequest = plan.Order with { Names = names, IgnoredSettings = ignored, Settings = ilmPauseSettings };
         await AliasesOf(plan).StartAsync(restoreRequest, cancellation);
         if (droppedFilters.Length == 0) return;
 
@@ -106,8 +111,8 @@ internal sealed class IndexRestore(
     {
         var restored = plan.Indices.Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
         foreach (var index in leftOut.Where(index => !restored.Contains(IndexNameVariants.OriginalName(index.Name))))
-            warn($"{index.Name} was not restored, because it was not a part of the data stream {index.Stream}; "
-                + "if you need it, give its name to --restore-indices");
+            warn($"{index.Name} was not restored, because it was not a part of the data stream {index.Stream}, "
+                + "or the stream's retention deleted it at once; if you need it, give its name to --restore-indices");
     }
 
     private void WarnOfLoneBackingIndices(RestorePlan plan)
@@ -118,7 +123,9 @@ internal sealed class IndexRestore(
             if (stream is null) continue;
 
             warn($"{index.Name} was restored outside the data stream {stream}, so searches of the stream miss it; "
-                + "to add it to the stream, use POST /_data_stream/_modify with add_backing_index");
+                + "to add it to the stream, use POST /_data_stream/_modify with add_backing_index. The index keeps its age, so the "
+                + "stream's retention may delete it again at once; to prevent that, first set its "
+                + $"{IlmSettings.OriginSetting} to the current time");
         }
     }
 

@@ -27,10 +27,12 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
     public static async Task<(ReplacedData Data, RestoreSite Afterwards)> ReadAsync(
         ElasticsearchClient client, RestoreRequest request, RestoreSite target, CancellationToken cancellation)
     {
-        var backingByStream = await client.DataStreamsAsync(cancellation);
-        var streams = backingByStream.Keys.Where(IsRequested).Order(StringComparer.Ordinal).ToList();
-        var indices = target.Indices.Keys.Except(backingByStream.Values.SelectMany(names => names)).Where(IsRequestedByAnyName).ToList();
-        HashSet<string> deletedNames = [.. indices, .. streams, .. streams.SelectMany(stream => backingByStream[stream])];
+        var members = await client.StreamMembersAsync(cancellation);
+        var byStream = members.ToLookup(each => each.Key.Split(ElasticsearchClient.FailuresSelector)[0], each => each.Value);
+        var streams = byStream.Select(stream => stream.Key).Where(IsRequested).Order(StringComparer.Ordinal).ToList();
+        var indices = target.Indices.Keys.Except(members.Values.SelectMany(names => names)).Where(IsRequestedByAnyName).ToList();
+        var streamIndices = streams.SelectMany(stream => byStream[stream]).SelectMany(names => names);
+        HashSet<string> deletedNames = [.. indices, .. streams, .. streamIndices];
         deletedNames.UnionWith([.. target.Aliases.Where(alias => deletedNames.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
 
         var sizes = await client.ShardSizesAsync(cancellation);

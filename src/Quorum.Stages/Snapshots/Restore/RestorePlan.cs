@@ -26,7 +26,10 @@ public sealed class RestorePlan
 
         var selected = RestoreSelection.Indices(snapshot, request).Where(index => !IsExistingInternalIndex(index)).ToList();
         var restoredOriginalNames = selected.Where(IsRestored).Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
-        Indices = [.. selected.Where(index => !IsRestoredUnderAnotherName(index, restoredOriginalNames))];
+        var expected = selected.FindAll(index => !IsRestoredUnderAnotherName(index, restoredOriginalNames));
+        var restoredStreams = selected.Where(IsRestored).Select(index => index.Stream).OfType<string>().ToHashSet();
+        DeletedMembers = expected.FindAll(index => restoredStreams.Contains(index.Stream ?? "") && !site.Indices.ContainsKey(index.As));
+        Indices = [.. expected.Except(DeletedMembers)];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
         Features = request.IsWholeCluster
             ? [.. RestoreSelection.Features(snapshot).Except([Security])]
@@ -48,6 +51,20 @@ public sealed class RestorePlan
     public IReadOnlyList<string> Features { get; }
 
     internal RestoreSite Target => _target;
+
+    /// <summary>
+    /// The indices that have left their data stream since an interrupted run restored it. A stream can only be restored as a whole, so they
+    /// are not among <see cref="Indices"/>.
+    /// </summary>
+    internal IReadOnlyList<RestoredIndex> DeletedMembers { get; }
+
+    /// <summary>Returns the command that restores these indices alone, from the same repository and with the same prefix.</summary>
+    internal Advice CommandFor(IEnumerable<string> indices, string snapshot)
+    {
+        var command = Advice.To("RestoreData").With("--restore-indices", string.Join('+', indices)).With("--restore-snapshot", snapshot);
+        if (Request.From is not null) command = command.With("--restore-from", Request.From);
+        return Request.Prefix == "" ? command : command.With("--restore-prefix", Request.Prefix);
+    }
 
     /// <summary>
     /// Returns the allocation filters that the restore must drop, because no node satisfies them. The filters are read from the original

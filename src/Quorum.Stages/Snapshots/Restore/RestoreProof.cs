@@ -20,8 +20,18 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
         ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation) =>
         ReadAsync(client, plan, MaxDocuments, progress, cancellation);
 
+    /// <summary>Verifies the indices that still exist. The caller must name the others.</summary>
+    internal static Task<IReadOnlyList<RestoreProof>> ReadExistingAsync(
+        ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        ReadAsync(client, plan, MaxDocuments, progress, cancellation, skipsDeleted: true);
+
     internal static async Task<IReadOnlyList<RestoreProof>> ReadAsync(
-        ElasticsearchClient client, RestorePlan plan, long maxDocuments, IProgress<StageProgress> progress, CancellationToken cancellation)
+        ElasticsearchClient client,
+        RestorePlan plan,
+        long maxDocuments,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation,
+        bool skipsDeleted = false)
     {
         var readable = await ReadableIndicesAsync(client, cancellation);
         var proofs = new List<RestoreProof>();
@@ -32,16 +42,16 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
 
             var recorded = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
             var documentLimit = recorded is null ? Math.Min(documentBudget, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
-            var digest = await IndexDigest.ReadUpToAsync(client, index.As, documentLimit, cancellation);
+            if (await DigestAsync(index.As, documentLimit) is not { } digest) continue;
             if (digest.Count <= documentLimit) documentBudget -= digest.Count;
 
             if (recorded is not null)
             {
                 proofs.Add(CompareWithRecorded(index, digest, recorded));
             }
-            else if (plan.Request is { From: null, Prefix: not "" } && readable.Contains(index.Name))
+            else if (plan.Request is { From: null, Prefix: not "" } && readable.Contains(index.Name)
+                && await DigestAsync(index.Name, documentLimit) is { } live)
             {
-                var live = await IndexDigest.ReadUpToAsync(client, index.Name, documentLimit, cancellation);
                 proofs.Add(CompareWithLive(index, digest, live));
             }
             else
@@ -51,6 +61,18 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
         }
 
         return proofs;
+
+        async Task<IndexDigest?> DigestAsync(string index, long documentLimit)
+        {
+            try
+            {
+                return await IndexDigest.ReadUpToAsync(client, index, documentLimit, cancellation);
+            }
+            catch (ElasticsearchException failure) when (skipsDeleted && failure.Type == "index_not_found_exception")
+            {
+                return null;
+            }
+        }
     }
 
     public static string Summary(IReadOnlyList<RestoreProof> proofs)

@@ -39,6 +39,15 @@ internal sealed record RestoreRecord(
     public string[]? WorkingKeys { get; init; }
 
     /// <summary>
+    /// The retentions of the lifecycle policies in use, before the global state was restored. Null if the global state is not restored, or
+    /// the cluster has no ILM.
+    /// </summary>
+    public string? Retentions { get; init; }
+
+    /// <summary>The ids of the nodes that had a shutdown record before the global state was restored. Null if unknown.</summary>
+    public string[]? Shutdowns { get; init; }
+
+    /// <summary>
     /// A cutoff in Unix milliseconds: the end time of the last snapshot taken before the restore began. A resumed restore ignores later
     /// snapshots, because they contain partly restored data. If null, the restore uses only <see cref="Snapshot"/>.
     /// </summary>
@@ -104,13 +113,13 @@ internal sealed record RestoreRecord(
 
     /// <summary>
     /// Drops the list of index names, the list of API keys or both, if the restore's saved state is too large for its SSM parameter. A
-    /// restore can be resumed without these lists.
+    /// restore can be resumed without these lists. The retentions go last, and a resumed run then distrusts every policy.
     /// </summary>
     private RestoreRecord TrimToFit()
     {
         var withoutKeys = this with { WorkingKeys = null };
-        RestoreRecord[] candidates = [this, this with { Indices = null }, withoutKeys];
-        return candidates.FirstOrDefault(candidate => candidate.Fits()) ?? withoutKeys with { Indices = null };
+        RestoreRecord[] candidates = [this, this with { Indices = null }, withoutKeys, withoutKeys with { Indices = null }];
+        return Array.Find(candidates, candidate => candidate.Fits()) ?? candidates[^1] with { Retentions = Retentions is null ? null : "" };
     }
 
     // The text is ASCII, so each character is one byte.

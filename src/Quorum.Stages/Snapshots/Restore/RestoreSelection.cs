@@ -61,7 +61,7 @@ public static partial class RestoreSelection
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldestNodeVersion)
     {
         var named = all.Where(each => each.Snapshot == request.Snapshot).ToList();
-        var selected = named.Count > 0 ? named : all.Where(each => MatchesRequest(each.Snapshot, request));
+        var selected = named.Count > 0 ? named : all.Where(each => MatchesRequest(each.Snapshot, request.Snapshot));
         return
         [
             .. selected
@@ -126,11 +126,8 @@ public static partial class RestoreSelection
     private static bool IsUsable(SnapshotContent snapshot, RestoreRequest request) =>
         snapshot.IsSuccessful || (snapshot.IsPartial && request.Indices.Length > 0);
 
-    private static bool MatchesRequest(string snapshot, RestoreRequest request)
-    {
-        var namePrefix = request.Snapshot;
-        return namePrefix is null || Matches($"{namePrefix.TrimEnd('-')}-*", snapshot) || Matches(namePrefix, snapshot);
-    }
+    internal static bool MatchesRequest(string snapshot, string? namePrefix) =>
+        namePrefix is null || Matches($"{namePrefix.TrimEnd('-')}-*", snapshot) || Matches(namePrefix, snapshot);
 
     /// <summary>
     /// Stops a restore of the entire cluster when the user's data is only in snapshots that cover part of the cluster. The error advises

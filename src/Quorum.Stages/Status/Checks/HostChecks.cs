@@ -5,6 +5,7 @@ using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Smoke;
+using Quorum.Snapshots.Lifecycles;
 using static Quorum.Smoke.Finding;
 using Finding = Quorum.Smoke.Finding;
 
@@ -65,7 +66,7 @@ internal static class HostChecks
             Settles = seen => seen.HealthReport.Value is not { } report
                 || UnhealthyIndicators(report).Any(pair => pair.Key is not ("disk" or "slm" or "ilm" or "repository_integrity")),
             BetterRemedy = (seen, expected) => seen.HealthReport.Value is { } report && FailingIndicators(report, seen) is [_, ..] failing
-                ? string.Join("; ", failing.Select(pair => RemedyFor(pair.Key, pair.Value, expected.ClusterName)).Distinct())
+                ? string.Join("; ", failing.Select(pair => RemedyFor(pair.Key, pair.Value, seen, expected.ClusterName)).Distinct())
                 : null,
         },
     ];
@@ -81,16 +82,28 @@ internal static class HostChecks
         return $"{name} {indicator.Status.ToString().ToLowerInvariant()}: {indicator.Symptom}{string.Concat(causes)}";
     }
 
-    private static string RemedyFor(string name, HealthIndicator indicator, string cluster) => name switch
+    private static string RemedyFor(string name, HealthIndicator indicator, SmokeObservation seen, string cluster) => name switch
     {
-        "slm" or "ilm" when indicator.Symptom?.Contains("not running", StringComparison.Ordinal) == true =>
+        "ilm" when seen.Settings.Value?.Given(LifecycleHold.FormerModeSetting) is not null && IsStopped(indicator) =>
+            $"a restore has stopped ILM, and starting it may delete indices; to see what to do, run {Advice.Status}",
+        "slm" or "ilm" when IsStopped(indicator) =>
             $"unless {name} was stopped on purpose, start it: {Superuser.Curl("POST", $"/_{name}/start").With("--confirm", cluster)}",
-        "slm" => SnapshotErrorsRemedy,
+        "slm" => string.Join("; ", [SnapshotErrorsRemedy, .. RunPolicySteps(indicator, cluster)]),
         "shards_availability" or "disk" => $"to see the affected shards or disks and how to fix them, run {Advice.Status}",
         "master_is_stable" => $"to see why the master keeps changing or cannot be elected, run {Advice.Logs}",
         "shards_capacity" => $"delete indices that you no longer need, or add data nodes: {Advice.Docs("reshape")}",
         _ => $"to see what is affected and what Elasticsearch advises, run {Advice.To("Curl", $"/_health_report/{name}")}",
     };
+
+    private static bool IsStopped(HealthIndicator indicator) =>
+        indicator.Symptom?.Contains("not running", StringComparison.Ordinal) == true;
+
+    /// <summary>Only a policy's own success resets its count of failures, so a manual snapshot does not help.</summary>
+    private static IEnumerable<string> RunPolicySteps(HealthIndicator indicator, string cluster) =>
+        from diagnosis in indicator.Diagnosis ?? []
+        from policy in diagnosis.AffectedResources?.SlmPolicies ?? []
+        let request = Superuser.Curl("POST", $"/_slm/policy/{Uri.EscapeDataString(policy)}/_execute").With("--confirm", cluster)
+        select $"when the cause is fixed, run the policy {policy} now: {request}";
 
     private static Finding MemoryLocked(IReadOnlyList<NodeInfo> nodes)
     {

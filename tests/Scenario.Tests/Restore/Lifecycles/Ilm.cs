@@ -79,6 +79,8 @@ internal sealed class Ilm(Lab lab)
         return all[index] ?? all.FirstOrDefault(each => each.Key.StartsWith("shrink-") && each.Key.EndsWith($"-{index}")).Value;
     }
 
+    public async Task<string> ModeAsync() => $"{(await lab.GetAsync("/_ilm/status"))["operation_mode"]}";
+
     public async Task<string?> PolicyOfAsync(string index) => (string?)(await ExplainAsync(index))!["policy"];
 
     public async Task<long> LifecycleDateAsync(string index) => (long)(await ExplainAsync(index))!["lifecycle_date_millis"]!;

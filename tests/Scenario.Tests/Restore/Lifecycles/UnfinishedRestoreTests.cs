@@ -101,7 +101,11 @@ public sealed class UnfinishedRestoreTests
         Assert.False((await lab.RunAsync("RestoreData")).Succeeded);
         await lab.SendAsync("DELETE", $"/{unassignableIndex}");
 
-        Assert.Contains("already exist: events", (await lab.RunAsync("RestoreData")).Output);
+        var run = await lab.RunAsync("RestoreData");
+
+        Assert.False(run.Succeeded);
+        Assert.Contains($"{unassignableIndex} is missing", run.Output);
+        Assert.Equal("RUNNING", await new Ilm(lab).ModeAsync());
     }
 
     [Theory]

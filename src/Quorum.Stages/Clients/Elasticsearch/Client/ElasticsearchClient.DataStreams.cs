@@ -25,7 +25,10 @@ public sealed partial class ElasticsearchClient
         return tasks.Any(task => $"{task!["description"]}".Contains($"index[{index}]", StringComparison.Ordinal));
     }
 
-    /// <summary>Returns each data stream that has the data stream lifecycle enabled, with its retention period if one is set.</summary>
+    /// <summary>
+    /// Returns each data stream that has the data stream lifecycle enabled, with its retention period if one is set. A failure store has a
+    /// lifecycle of its own, which is on by default, and is listed as <c>STREAM::failures</c>.
+    /// </summary>
     internal async Task<Dictionary<string, string?>> StreamRetentionsAsync(CancellationToken cancellation)
     {
         var state = await GetAsync<JsonObject>("/_cluster/state/metadata?filter_path=metadata.data_stream", cancellation);
@@ -35,6 +38,10 @@ public sealed partial class ElasticsearchClient
         {
             if (stream!["lifecycle"] is { } lifecycle && $"{lifecycle["enabled"]}" != "false")
                 retentions[name] = lifecycle["data_retention"]?.ToString();
+
+            var failureLifecycle = stream["options"]?["failure_store"]?["lifecycle"];
+            if (stream["failure_indices"] is not null && $"{failureLifecycle?["enabled"]}" != "false")
+                retentions[name + FailuresSelector] = failureLifecycle?["data_retention"]?.ToString();
         }
 
         return retentions;

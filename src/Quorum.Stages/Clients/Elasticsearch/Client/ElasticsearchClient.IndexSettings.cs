@@ -1,16 +1,18 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Quorum.Elasticsearch;
 
 // This part reads the settings of all indices. Indices whose names begin with a dot are read from the cluster state, because reading a
 // system index through _settings is deprecated. All other indices use _settings, which is cheaper because the node does not have to render
-// their mappings.
+// their mappings. The cluster state only names the failure indices of data streams, so they need a third request.
 public sealed partial class ElasticsearchClient
 {
     private const string AllIndicesFlatQuery = "flat_settings=true&expand_wildcards=all";
     private const string UndottedIndicesPath = $"/*,-.*/_settings?{AllIndicesFlatQuery}";
-    private const string DottedIndicesPath =
-        $"/_cluster/state/metadata/.*?{AllIndicesFlatQuery}&filter_path=metadata.indices.*.settings";
+    private const string FailureIndicesPath = $"/*{FailuresSelector}/_settings?{AllIndicesFlatQuery}";
+    private const string DottedIndicesPath = $"/_cluster/state/metadata/.*?{AllIndicesFlatQuery}"
+        + "&filter_path=metadata.indices.*.settings,metadata.data_stream.data_stream.*.failure_indices.index_name";
 
     public async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(CancellationToken cancellation)
     {
@@ -20,10 +22,12 @@ public sealed partial class ElasticsearchClient
         await Task.WhenAll(undottedRead, dottedRead);
 
         var undotted = await undottedRead;
-        var dotted = (await dottedRead).Metadata?.Indices ?? [];
+        var state = (await dottedRead).Metadata;
+        var dotted = state?.Indices ?? [];
+        var failures = state?.DataStream is null ? [] : await GetAsync<Dictionary<string, WireSettings>>(FailureIndicesPath, cancellation);
         return
         [
-            .. undotted.UnionBy(dotted, index => index.Key)
+            .. undotted.UnionBy(dotted.Concat(failures), index => index.Key)
                 .Select(index => new IndexSettings(index.Key, Flat(index.Value.Settings)))
                 .OrderBy(index => index.Name, StringComparer.Ordinal),
         ];
@@ -40,5 +44,5 @@ public sealed partial class ElasticsearchClient
 
     private sealed record WireDottedState(WireDottedIndices? Metadata = null);
 
-    private sealed record WireDottedIndices(Dictionary<string, WireSettings>? Indices = null);
+    private sealed record WireDottedIndices(Dictionary<string, WireSettings>? Indices = null, JsonObject? DataStream = null);
 }

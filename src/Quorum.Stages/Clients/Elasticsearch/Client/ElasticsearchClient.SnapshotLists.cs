@@ -48,6 +48,37 @@ public sealed partial class ElasticsearchClient
         return [.. listed.Select(each => InfoOf(repository, each)).Reverse()];
     }
 
+    /// <summary>
+    /// Lists the names of the finished snapshots. This reads only the repository's index, so it includes the snapshots that cannot be read,
+    /// which the paged listings omit.
+    /// </summary>
+    internal async Task<List<string>> SnapshotNamesAsync(string repository, CancellationToken cancellation)
+    {
+        var path = $"/_snapshot/{Escape(repository)}/{AllSnapshots}?verbose=false&filter_path=snapshots.snapshot,snapshots.state";
+        var listed = Parse<WireSnapshotPage<WireSnapshotName>>(await ListAsync(path, cancellation)).Snapshots ?? [];
+        return [.. listed.Where(each => each.State != SnapshotStates.InProgress).Select(each => each.Snapshot)];
+    }
+
+    /// <summary>
+    /// Finds out why a listing has omitted a snapshot. The repository's index has each snapshot's start time, so Elasticsearch does not try
+    /// to read a snapshot that started before the given time.
+    /// </summary>
+    /// <returns>The cause, or null if the snapshot has been deleted or started earlier.</returns>
+    internal async Task<string?> WhyUnlistedAsync(string repository, string snapshot, long sinceMillis, CancellationToken cancellation)
+    {
+        try
+        {
+            var path = $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}?sort=start_time&from_sort_value={sinceMillis}";
+            var page = Parse<WireSnapshotPage<WireSnapshot>>(await ListSummariesAsync(path, cancellation));
+            return page.Snapshots is [_, ..] ? "the repository failed for a moment" : null;
+        }
+        catch (ElasticsearchException failure) when (failure.Status is HttpStatusCode.NotFound or HttpStatusCode.InternalServerError)
+        {
+            // A snapshot whose file is lost also gets 404, but with a cause.
+            return failure is { Status: HttpStatusCode.NotFound, Cause: null } ? null : failure.Reason;
+        }
+    }
+
     /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
     public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
         string repository, string? snapshot, CancellationToken cancellation)
@@ -73,6 +104,7 @@ public sealed partial class ElasticsearchClient
             Shards = snapshot.Shards?.Total ?? 0,
             FailedShards = snapshot.Shards?.Failed ?? 0,
             Incomplete = [.. (snapshot.Failures ?? []).Select(failure => failure.Index).Distinct()],
+            FirstFailure = snapshot.Failures?.FirstOrDefault()?.Reason?.Split('\n')[0],
             LacksGlobalState = snapshot.IncludeGlobalState == false,
             Policy = snapshot.Metadata?["policy"]?.ToString(),
         };
@@ -115,8 +147,12 @@ public sealed partial class ElasticsearchClient
 
     private sealed record WireSnapshotPage<T>(List<T>? Snapshots = null, string? Next = null);
 
+    private sealed record WireSnapshotName(string Snapshot, string? State = null);
+
+    private sealed record WireShardFailure(string Index, string? Reason = null);
+
     private sealed record WireSnapshot(
         string Snapshot, string State, long? StartTimeInMillis = null, long? EndTimeInMillis = null, List<string>? Indices = null,
-        string? Version = null, WireSearched? Shards = null, List<SnapshotFailure>? Failures = null, bool? IncludeGlobalState = null,
+        string? Version = null, WireSearched? Shards = null, List<WireShardFailure>? Failures = null, bool? IncludeGlobalState = null,
         JsonObject? Metadata = null);
 }

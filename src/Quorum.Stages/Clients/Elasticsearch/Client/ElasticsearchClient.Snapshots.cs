@@ -80,9 +80,13 @@ public sealed partial class ElasticsearchClient
     {
         if (found?["policy"] is not { } policy) return null;
         var retention = policy["retention"];
+
+        // Elasticsearch keeps the last failure for ever.
+        var isResolved = (long?)found["last_success"]?["time"] > (long?)found["last_failure"]?["time"];
+        var failure = isResolved ? null : (string?)found["last_failure"]?["details"];
         return new(
             id, $"{policy["name"]}", $"{policy["schedule"]}", $"{policy["repository"]}", $"{retention?["expire_after"]}",
-            (int?)retention?["min_count"] ?? 0, (int?)retention?["max_count"] ?? 0, (string?)found["last_failure"]?["details"])
+            (int?)retention?["min_count"] ?? 0, (int?)retention?["max_count"] ?? 0, failure)
         {
             Partial = $"{policy["config"]?["partial"]}" == "true",
             IsNarrowed = policy["config"] is JsonObject config

@@ -1,0 +1,135 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Restore;
+
+/// <summary>
+/// Protects the live indices from the older lifecycle policies of a restored global state. ILM is stopped before the restore, and may start
+/// again only if the final policies delete nothing that the former ones kept.
+/// </summary>
+internal sealed class LiveRetentions(RestoreSession session)
+{
+    /// <summary>
+    /// The record lists each policy as a hash of its name, followed by its retention. That leaves room for about 300 policies in SSM.
+    /// </summary>
+    private const int HashLength = 6;
+
+    private ElasticsearchClient Client => session.Client;
+
+    private CancellationToken Cancellation => session.Run.Cancellation;
+
+    private LifecycleHold Hold => new(Client, Cancellation);
+
+    public static IEnumerable<string> PlanLines(RestoreSite target)
+    {
+        yield return "  note    ILM is stopped until cluster/ is applied, and stays stopped if a restored policy would delete a live index";
+        if (target.Oldest is { Major: < 8 } or { Major: 8, Minor: < 7 })
+            yield return $"  warning Elasticsearch {target.Oldest} also restores whether ILM runs. Until Quorum has stopped it again, "
+                + "an older retention can delete live indices; first check that no retention was raised since the snapshot";
+    }
+
+    /// <summary>Adds the live retentions to a new record, and notes whether ILM must be started afterwards.</summary>
+    /// <param name="unfinished">An unfinished restore of the global state. The live policies may already come from its snapshot.</param>
+    public async Task<RestoreRecord> AddToAsync(RestoreRecord record, RestoreRecord? unfinished)
+    {
+        if (await Client.IlmModeAsync(Cancellation) is not { } mode) return record;
+
+        var formerMode = FormerModeOf(record);
+        var isRunning = mode == LifecycleHold.Running;
+        var isKeptStopped = formerMode.StartsWith(LifecycleHold.KeptStoppedPrefix, StringComparison.Ordinal);
+        var earlier = isRunning || isKeptStopped ? null : unfinished;
+        var wasRunning = isRunning
+            || formerMode is LifecycleHold.Running or LifecycleHold.RestoringState
+            || FormerModeOf(earlier) == LifecycleHold.RestoringState;
+
+        var placement = record.Placement.ToDictionary();
+        if (wasRunning) placement[LifecycleHold.FormerModeSetting] = LifecycleHold.RestoringState;
+        return record with { Placement = placement, Retentions = earlier?.Retentions ?? await ReadRetentionsAsync() };
+    }
+
+    /// <summary>Keeps ILM stopped across the request that restores the global state.</summary>
+    public async Task RunStoppedAsync(RestoreRecord record, Func<Task> restore)
+    {
+        if (FormerModeOf(record) == LifecycleHold.RestoringState) await Hold.SaveFormerModeAsync(LifecycleHold.RestoringState);
+        if (record.Retentions is not null) await StopAsync();
+        await restore();
+
+        // Before 8.7, the global state includes ILM's mode.
+        if (record.Retentions is not null) await StopAsync();
+    }
+
+    /// <summary>
+    /// Compares the final policies with the recorded retentions. If nothing is in danger, it lets <see cref="RestoredLifecycles"/> start
+    /// ILM.
+    /// </summary>
+    /// <returns>A warning of the shortened retentions, and an error if one of them would delete a live index now.</returns>
+    public async Task<List<Problem>> CheckAsync(RestoreRecord? record)
+    {
+        if (record?.Retentions is null) return [];
+
+        var former = record.Retentions.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToLookup(entry => entry[..HashLength]);
+        var shortened = (await ReadLiveIndicesAsync()).FindAll(IsShortened);
+        var endangered = shortened.FindAll(index => index.WouldExpireUnder(RetentionOf(index)) && !index.WouldExpireUnder(FormerOf(index)));
+
+        var problems = new List<Problem>();
+        if (shortened.Select(Describe).Except(endangered.Select(Describe)).ToList() is [_, ..] others)
+            problems.Add(Problem.Warning(
+                $"the restored ILM policies will delete live indices sooner than before: {Words.List(others)}",
+                $"to keep the former retention, declare the policy in cluster/ilm, then run {Advice.Deploy}"));
+
+        if (endangered is [])
+        {
+            if (await Hold.FormerModeAsync() == LifecycleHold.RestoringState) await Hold.SaveFormerModeAsync(LifecycleHold.Running);
+            return problems;
+        }
+
+        foreach (var policy in endangered.GroupBy(Describe, index => index.Name))
+            session.Run.Output.Say($"The ILM policy {policy.Key}, so it would now delete {RestoreSelection.Listed(policy)}");
+
+        var policies = RestoreSelection.Listed(endangered.Select(Describe));
+        await Hold.SaveFormerModeAsync(LifecycleHold.KeptStoppedPrefix + policies);
+        await StopAsync();
+        return [LifecycleWarnings.KeptStopped(policies), .. problems];
+
+        string? FormerOf(HeldIndex index) => former[HashOf(index)].FirstOrDefault()?[HashLength..];
+
+        bool IsShortened(HeldIndex index) =>
+            LifecycleRule.ParseDuration(RetentionOf(index)) < (LifecycleRule.ParseDuration(FormerOf(index)) ?? TimeSpan.MaxValue);
+
+        string Describe(HeldIndex index) =>
+            $"{index.Mark.Policy} deletes after {RetentionOf(index)}{(FormerOf(index) is { } before ? $" instead of {before}" : "")}";
+    }
+
+    private static string FormerModeOf(RestoreRecord? record) => record?.Placement.GetValueOrDefault(LifecycleHold.FormerModeSetting) ?? "";
+
+    private static string? RetentionOf(HeldIndex index) => LifecycleRule.RetentionOf(index.Phases);
+
+    private static string HashOf(HeldIndex index) =>
+        Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(index.Mark.Policy!)))[..HashLength];
+
+    private async Task<string> ReadRetentionsAsync()
+    {
+        var expiring = (await ReadLiveIndicesAsync()).Where(index => RetentionOf(index) is not null);
+        return string.Join(' ', expiring.Select(index => HashOf(index) + RetentionOf(index)).Distinct());
+    }
+
+    /// <summary>Reads the team's indices that have a policy. Restored indices are left to <see cref="RestoredLifecycles"/>.</summary>
+    private Task<List<HeldIndex>> ReadLiveIndicesAsync() => new HeldIndexReader(Client, Cancellation).ReadAsync(
+        session.Run.Context.Clock.Now,
+        index => !string.IsNullOrEmpty(index[IlmSettings.PolicySetting])
+            && !LifecycleMark.IsMarked(index)
+            && FullSnapshots.UserIndexNames([index.Name]).Count > 0);
+
+    private async Task StopAsync()
+    {
+        if (await Client.IlmModeAsync(Cancellation) == LifecycleHold.Running) await Client.StopIlmAsync(Cancellation);
+    }
+}
