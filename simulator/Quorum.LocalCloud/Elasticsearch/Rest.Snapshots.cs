@@ -56,7 +56,10 @@ public sealed partial class Rest
                 throw new RestError(500, "repository_exception", $"[{name}] repository type [s3] does not exist");
             if (repository.IsReadOnly()) return model.PutRepository(call.Node, repository);
             if (call.Flag("verify", true)) files.Verify(repository, state);
-            if (state.Repositories.GetValueOrDefault(name) is { } former && files.IsDisabled(call.Node, former)) former.Snapshots.Clear();
+
+            // Registering a repository again makes the cluster forget the snapshots that its location does not have.
+            var known = state.Repositories.GetValueOrDefault(name)?.Snapshots ?? [];
+            if (files.IsDisabled(call.Node, repository with { Snapshots = known })) known.Clear();
             return model.PutRepository(call.Node, repository with { Snapshots = files.Find(call.Node, repository) ?? [] });
         });
     }
