@@ -39,9 +39,8 @@ internal static class DisabledRepository
 
         var body = JsonSerializer.Serialize(new { type = repository.Type, settings = repository.Settings });
         var register = Superuser.Curl("PUT", $"/_snapshot/{Uri.EscapeDataString(name)}").With("--curl-body", body);
-        Remedy remedy = $"make sure that no other cluster writes to the files of {name}. "
+        return $"make sure that no other cluster writes to the files of {name}. "
             + $"If they were deleted by mistake, recover them first: {Advice.Docs("backups")}\n"
             + $"register the repository again with {register}, then run {Advice.Snapshot}";
-        return remedy;
     }
 }

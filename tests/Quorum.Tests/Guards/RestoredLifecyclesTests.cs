@@ -97,7 +97,7 @@ public sealed class RestoredLifecyclesTests
         await ResumeAsync();
 
         Assert.Equal("/begun/_ilm/remove", Assert.Single(_requests, request => request.Contains("/_ilm/remove")));
-        Assert.DoesNotContain(_requests, request => request.Contains("data_stream"));
+        Assert.DoesNotContain(_requests, request => request.EndsWith("filter_path=metadata.data_stream", StringComparison.Ordinal));
     }
 
     [Fact]

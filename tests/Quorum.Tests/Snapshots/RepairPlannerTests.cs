@@ -295,8 +295,9 @@ public sealed class RepairPlannerTests
     private object Primary(int shard) =>
         new { index = "books", shard, prirep = "p", state = _missingShards.Contains(shard) ? "UNASSIGNED" : "STARTED" };
 
-    private string SnapshotResponse(string name) => JsonSerializer.Serialize(
-        new { snapshots = _snapshots.Where(each => each.Snapshot == name) }, ElasticsearchClient.Format);
+    private string SnapshotResponse(string names) => JsonSerializer.Serialize(
+        new { snapshots = _snapshots.Where(each => Uri.UnescapeDataString(names).Split(',').Contains(each.Snapshot)) },
+        ElasticsearchClient.Format);
 
     private async Task<SkippedIndex> SkippedIndexAsync(string why, string? snapshotName = null)
     {

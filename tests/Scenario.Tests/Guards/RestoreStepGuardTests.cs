@@ -223,8 +223,9 @@ public sealed class RestoreStepGuardTests : GuardScenario
 
         Assert.Contains("cluster/ was not applied, because some files cannot be read", Lab.Transcript);
 
-        // One write puts the setting back. Two more change and reset it, so that Elasticsearch reads it again.
-        Assert.Equal(3, runner.Writes.Count(write => write.Name == "PUT /_cluster/settings"));
+        // One write puts the setting back. Two more change and reset it, so that Elasticsearch reads it again. The other three note
+        // that ILM is stopped, that it may start, and that it runs.
+        Assert.Equal(6, runner.Writes.Count(write => write.Name == "PUT /_cluster/settings"));
     }
 
     private static SnapshotContent SnapshotOf(string feature) => new("any", "SUCCESS", []) { FeatureStates = [new(feature, [])] };

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Quorum.Elasticsearch;
 using Quorum.Running;
 
@@ -42,9 +43,11 @@ internal sealed record RestoreRecord(
     /// The retentions of the lifecycle policies in use, before the global state was restored. Null if the global state is not restored, or
     /// the cluster has no ILM.
     /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Retentions { get; init; }
 
     /// <summary>The ids of the nodes that had a shutdown record before the global state was restored. Null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Shutdowns { get; init; }
 
     /// <summary>
