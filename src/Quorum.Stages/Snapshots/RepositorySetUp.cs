@@ -1,3 +1,4 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 
@@ -34,7 +35,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
             var state = newest is null ? "the first snapshot continues in the background" : $"newest {newest.Snapshot}";
             return new(label, $"repository {repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
         }
-        catch (Exception failed) when (failed is StageException or ElasticsearchException)
+        catch (Exception failed) when (failed.IsClusterFailure)
         {
             progress.Report(new(label.ToLowerInvariant(), "not set up", Detail: failed.Message));
             return new(label, $"not set up: {failed.Message}");

@@ -53,14 +53,14 @@ public sealed class FormerVolumeTests : LabScenario
 
     private async Task<string> VolumeWithAsync(string tag)
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{tag}", ["es-a1"])] };
         return Assert.Single((await aws.Ec2.DescribeVolumesAsync(request, Lab.Cancellation)).Volumes).VolumeId;
     }
 
     private async Task FollowAsync(string line)
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         switch (line.Split(' '))
         {
             case ["./build.sh", .. var words, "--profile", "prod"]:

@@ -122,7 +122,7 @@ public sealed class FileHeapTests : IncidentScenario
 
     private async Task KeepOnlyTheLabelsOfEarlierReleasesAsync()
     {
-        using var aws = new AwsClients(Lab.Settings);
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
         var ecs = new EcsClusterReader(aws.Ecs, Lab.Settings.EcsClusterName);
         foreach (var service in await ecs.ServicesAsync(Lab.Cancellation))
         {

@@ -24,7 +24,7 @@ internal sealed class TaskHeaps(Lab lab)
     /// <returns>The distinct heaps that the slots have now, in MiB. Null means that Elasticsearch chooses.</returns>
     public async Task<List<int?>> RequireAllFitAsync()
     {
-        using var aws = new AwsClients(lab.Settings);
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
         var ecs = new EcsClusterReader(aws.Ecs, lab.Settings.EcsClusterName);
         var presentHeaps = new List<int?>();
         foreach (var service in await ecs.ServicesAsync(lab.Cancellation))
