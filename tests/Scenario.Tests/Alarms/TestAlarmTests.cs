@@ -24,7 +24,7 @@ public sealed class TestAlarmTests : LabScenario
         await Lab.MustAsync("ProvisionInfra");
         var settings = administrator.Settings;
         var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
-        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = role } };
+        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings, Lab.Clock) { RoleCredentials = role } };
         var asRole = new RunHooks { Role = role };
 
         await ConfirmAsync(Ann);

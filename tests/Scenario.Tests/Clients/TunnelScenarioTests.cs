@@ -127,7 +127,11 @@ public sealed class TunnelScenarioTests : LabScenario
     /// <remarks>Only the run's context knows these processes, so the commands are called as a team's program calls them.</remarks>
     private async Task<T> RunWithTunnelKillsAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
     {
-        using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { RoleCredentials = _role }, Say = Assert.Fail };
+        using var context = new StageContext(settings, Lab.Clock)
+        {
+            Aws = new(settings, Lab.Clock) { RoleCredentials = _role },
+            Say = Assert.Fail,
+        };
         var killedAt = new HashSet<string>();
         var result = await run(context, new SynchronousProgress<StageProgress>(step =>
         {

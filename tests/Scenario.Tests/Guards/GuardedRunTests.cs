@@ -35,7 +35,7 @@ public sealed class GuardedRunTests : GuardScenario
     public async Task Stack_OfAnotherCluster_EndsEvenAPreview()
     {
         // The clients stay those of the embedded AWS, and the cached state stands in for Pulumi.
-        using var context = new StageContext(Lab.Settings with { Cloud = CloudKind.Aws }, Lab.Clock) { Aws = new(Lab.Settings) };
+        using var context = new StageContext(Lab.Settings with { Cloud = CloudKind.Aws }, Lab.Clock) { Aws = new(Lab.Settings, Lab.Clock) };
         var state = StackState.Missing with { Owner = new("another", null, null, HasEcsCluster: true) };
         context.Facts.IsCaching = true;
         await context.Facts.ReadAsync(new(FactCategory.Stack, nameof(StackState)), () => Task.FromResult(state), Lab.Cancellation);
