@@ -34,6 +34,41 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         ["what-ends"] = "expiry",
     };
 
+    /// <summary>The page that explains each target. A target such as <c>Plan</c> needs no entry, because a page has its name.</summary>
+    private static readonly (string Page, string[] Targets)[] TargetPages =
+    [
+        ("access", ["Application", "Connect", "Curl", "Logs", "Reader"]),
+        ("alarms", ["TestAlarm"]),
+        ("benchmarks", ["Bench"]),
+        ("cluster-folder", ["Export"]),
+        ("concepts", ["Deploy", "PushToEcr", "SmokeTestCluster"]),
+        ("containers", ["LocalDown", "LocalUp"]),
+        ("expired-certificate", ["RenewCertificates"]),
+        ("getting-to-aws", ["PinAmi"]),
+        ("history", ["RenewDue", "Rollback"]),
+        ("image", ["BuildImage", "PinBaseImage"]),
+        ("log-shippers", ["Shipper"]),
+        ("metrics", ["Monitoring"]),
+        ("move-in", ["MoveIn"]),
+        ("patch", ["NextPatch"]),
+        ("prove-it", ["Drill"]),
+        ("real-node-results", ["TestContainers"]),
+        ("rehearsal", ["Rehearse"]),
+        ("restore", ["RestoreData"]),
+        ("rollout", ["RefreshInstances", "RollService"]),
+        ("runbooks", ["Status"]),
+        ("secrets", ["RotateSecrets"]),
+        ("slot-lost", ["WipeSlot"]),
+        ("snapshots", ["RestoreDrill", "Snapshot"]),
+        ("stack", ["ProvisionInfra"]),
+        ("targets", ["Docs", "TestFormat", "TestScheduled"]),
+        ("tear-down", ["Destroy"]),
+        ("testing", ["Test", "TestScenarios"]),
+        ("updating", ["Update"]),
+        ("when-a-run-fails", ["Smoke", "StartSlots", "Verify"]),
+        ("your-repository", ["New", "Pack"]),
+    ];
+
     /// <summary>Holds the pages about developing Quorum itself. A team can open them by name, but they are not listed.</summary>
     private const string ContributorFolder = "contributing";
 
@@ -67,7 +102,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         return new([.. names.Select(name => ReadEmbedded(package, name)), changelog]) { IsTeamRepository = true };
     }
 
-    /// <param name="name">A page's name or path; without one, the pages are listed.</param>
+    /// <param name="name">A page's name or path, or a target's name; without one, the pages are listed.</param>
     /// <exception cref="StageException">There is no such page.</exception>
     public string Show(string? name, int width)
     {
@@ -101,10 +136,14 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         var found = Pages.FirstOrDefault(page => page.Name == name);
         if (found is not null) return found;
         if (PreviousNames.TryGetValue(name, out var currentName)) return Find(currentName);
+        if (PageOfTarget(name) is { } targetPage) return Find(targetPage);
 
         var suggestions = string.Concat(SimilarNames(name).Select(similar => $"{Advice.Docs(similar)}\n"));
         throw new StageException($"There is no page named '{requestedName}'.", $"{suggestions}all pages: {Advice.Docs()}");
     }
+
+    private static string? PageOfTarget(string name) =>
+        Array.Find(TargetPages, row => row.Targets.Any(target => TypedText.Normalize(target) == TypedText.Normalize(name))).Page;
 
     private IEnumerable<string> SimilarNames(string name)
     {

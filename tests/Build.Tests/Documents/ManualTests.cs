@@ -74,6 +74,11 @@ public sealed class ManualTests
     [InlineData("docs/runbooks/README.md", "Runbooks")]
     public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", QuorumManual.Show(name, Width));
 
+    [Fact]
+    public void Page_ByATargetsName_NamesThatTarget() => Assert.All(
+        TestInput.Build.Targets,
+        target => Assert.Matches($@"\b{target}\b", QuorumManual.Show(target.ToLowerInvariant(), Width)));
+
     /// <summary>The pages of every release up to 1.4.0.</summary>
     private const string ReleasedPages = """
         access alarms api-keys applications architecture backups benchmarks bigger-disk change-a-mapping changelog class-b-failure
