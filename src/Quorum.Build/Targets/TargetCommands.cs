@@ -80,7 +80,10 @@ internal sealed class TargetCommands(BuildInput input)
         CurlMethod: Text(nameof(IInspect.CurlMethod)),
         CurlBody: Text(nameof(IInspect.CurlBody)),
         CurlAs: Text(nameof(IInspect.CurlAs)),
-        Confirm: Text(nameof(IDestroy.Confirm)));
+        Confirm: Text(nameof(IDestroy.Confirm)))
+    {
+        ClusterName = Text(nameof(IClusterParameters.ClusterName)),
+    };
 
     public VerifyCommand Verify => new();
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -18,10 +19,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         if ((int)reply.Status < 300) return Encoding.UTF8.GetString(reply.Bytes);
 
         var refusal = reply.Error();
-        var advice = reply.Status == HttpStatusCode.Forbidden
-            ? "use --curl-as with a user who may send this request (the default user cannot read documents)"
-            : "check the request's path and body against the error above";
-        throw new StageException(refusal.Message, $"{advice}; for an example of a valid request, run {Advice.ListNodes}", refusal);
+        throw new StageException(refusal.Message, RemedyFor(refusal, request, login), refusal);
     }
 
     /// <param name="user"><c>elastic</c>, or the name of an application or a reader. Null selects Quorum's read-only user.</param>
@@ -72,6 +70,27 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         }
 
         throw failure ?? new StageException("The request was not sent: Quorum found no node that is in the cluster.", Advice.Status);
+    }
+
+    // No remedy repeats the command, because its body and its query may hold a document.
+    private static Remedy RemedyFor(ElasticsearchException refusal, CurlRequest request, ClusterLogin? login)
+    {
+        if (request.HasAddress) return $"leave out the address, and give only the path, as in {Advice.ListNodes}";
+
+        if (refusal.Status == HttpStatusCode.Forbidden && login is { User: not LoginReader.Superuser })
+        {
+            var cause = login.IsOurs ? "the default user cannot read documents" : "this login may not send the request";
+            return $"{cause}, so use --curl-as {LoginReader.Superuser}, or another login that has the privilege; "
+                + $"to list the logins, run {Advice.To("Application")}";
+        }
+
+        if (refusal.Reason.Contains("not modelled by the embedded Elasticsearch", StringComparison.Ordinal))
+        {
+            var alternative = request.IsSearch ? ", but they answer a match query in --curl-body" : "";
+            return $"simulated nodes do not support this request{alternative}; to run real nodes, read {Advice.Docs("containers")}";
+        }
+
+        return $"check the request's path and body against the error above; for an example of a valid request, run {Advice.ListNodes}";
     }
 
     /// <summary>

@@ -15,6 +15,11 @@ namespace Quorum.Inspection;
 internal sealed record CurlCommand(
     string? CurlPath, string? CurlMethod, string? CurlBody, string? CurlAs, string? Confirm) : Command
 {
+    private const string SearchAdvice = "leave out --curl-method: a search works as a GET with the same body";
+
+    /// <summary>The name that <c>--confirm</c> needs, for the error about missing options.</summary>
+    public string? ClusterName { get; init; }
+
     public override string Example => "/_cat/nodes";
 
     public override bool PrintsData => true;
@@ -32,7 +37,20 @@ internal sealed record CurlCommand(
     // The body may come from a pipe, which can be read only once.
     private CurlRequest Request => field ??= CurlRequest.Read(CurlPath, CurlMethod, CurlBody);
 
-    public override void Check() => CurlRequest.Check(CurlMethod, CurlBody, CurlAs);
+    /// <summary>Names everything that a write without a user lacks, so that the user's next attempt is not refused again.</summary>
+    private string MissingOptions
+    {
+        get
+        {
+            var user = $"--curl-as {LoginReader.Superuser}";
+            if (Confirm is not null) return $"needs a user; add {user}, or name an application instead";
+            if (new CurlRequest(HttpMethod.Get, CurlPath ?? "/").IsSearch) return $"counts as a write; add {user}, and {SearchAdvice}";
+
+            return $"needs a user and a confirmation; add {user} --confirm {ClusterName ?? "CLUSTER"}. An application can be the user too";
+        }
+    }
+
+    public override void Check() => CurlRequest.Check(CurlMethod, CurlBody, CurlAs, MissingOptions);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -62,7 +80,7 @@ internal sealed record CurlCommand(
             if (Request.IsSearch)
                 throw new StageException(
                     $"Nothing was sent: {Request} counts as a write because of its HTTP method.",
-                    "leave out --curl-method: a search works as a GET with the same body");
+                    SearchAdvice);
 
             throw new StageException(
                 $"Nothing was sent: {Request} changes the cluster, which requires --confirm with the cluster's name.",

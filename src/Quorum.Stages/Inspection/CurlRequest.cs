@@ -15,22 +15,25 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
 
     public bool IsSearch => Path.Split('?')[0].Split('/')[^1] is "_search" or "_count" or "_msearch";
 
+    /// <summary>Whether the path begins with an address such as <c>localhost:9200</c>, as it does for curl.</summary>
+    public bool HasAddress => Path.Split('/', '?')[0].Contains(':');
+
     /// <summary>
     /// Returns true for any method other than GET and HEAD. Even a search counts as a write if it uses POST, because Quorum cannot know
     /// what a POST does.
     /// </summary>
     public static bool IsWrite(string? method) => method?.ToUpperInvariant() is not (null or "GET" or "HEAD");
 
+    /// <param name="missingOptions">What to say of a write that has no user.</param>
     /// <exception cref="InputException">An option is invalid. The message lists every problem, but never includes the request
     /// body.</exception>
-    public static void Check(string? method, string? body, string? user)
+    public static void Check(string? method, string? body, string? user, string missingOptions)
     {
         var problems = new List<InputProblem>();
         if (method is not null && !Methods.Contains(method.ToUpperInvariant()))
             problems.Add(TypedText.OneOf("CurlMethod", method, Methods));
         else if (IsWrite(method) && user is null)
-            problems.Add(new(
-                "CurlAs", "", $"a {method} needs a user; add --curl-as with {LoginReader.Superuser} or an application's name"));
+            problems.Add(new("CurlAs", "", $"a {method} {missingOptions}"));
 
         var nameError = user is null ? null : Account.NameProblem(user);
         if (nameError is not null) problems.Add(new("CurlAs", user!, $"expected {nameError}"));

@@ -116,12 +116,28 @@ public sealed class AdviceTests : LabScenario
     }
 
     [Fact]
-    public async Task Curl_ForbiddenPath_SuggestsAValidRequest()
+    public async Task Curl_ForbiddenPath_NamesALoginThatMaySearch()
     {
+        await Lab.CreateIndexAsync("books");
+        await Lab.MustAsync("Application --application-name shop");
+
         var refused = await Lab.RunAsync("Curl /books/_search");
 
         Assert.False(refused.Succeeded);
         Assert.Contains("403", refused.Output, StringComparison.Ordinal);
+        Assert.Contains("use --curl-as elastic", refused.Output, StringComparison.Ordinal);
+        Assert.Contains("hits", (await Lab.MustAsync("Curl /books/_search --curl-as elastic")).Output, StringComparison.Ordinal);
+        Assert.Contains("shop", (await Lab.FollowAsync(refused)).Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Curl /no-such-index/_count --curl-as elastic", "check the request's path")]
+    [InlineData("Curl localhost:9200/_cat/nodes", "leave out the address")]
+    public async Task Curl_WrongPath_SuggestsAValidRequest(string command, string advice)
+    {
+        var refused = await Lab.RunAsync(command);
+
+        Assert.Contains(advice, refused.Output, StringComparison.Ordinal);
         Assert.Contains("es-a1", (await Lab.FollowAsync(refused)).Output, StringComparison.Ordinal);
     }
 
