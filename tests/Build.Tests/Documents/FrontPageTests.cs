@@ -33,6 +33,18 @@ public sealed class FrontPageTests
     }
 
     [Fact]
+    public void FirstCommands_OfANewRepository_NeedNoAccount()
+    {
+        var readme = new Page("workshop/Template/files/README.md").Text;
+
+        var commands = Regex.Matches(readme, @"(?m)^ {4}(\./build\.sh[^#\n]*)").Select(match => match.Groups[1].Value).ToList();
+
+        Assert.NotEmpty(commands);
+        Assert.All(commands, command => Assert.Equal("local", TestInput.Read(Page.Arguments(command)).Profile));
+        Assert.Contains("`DeployAccount`", readme);
+    }
+
+    [Fact]
     public void Profile_OfTheReadme_IsAClusterOnAws()
     {
         var input = TestInput.Read("", "", _files[".nuke/parameters.prod.json"]);
