@@ -30,7 +30,18 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
     [
         ("--profile NAME", "Chooses the cluster, e.g. staging; the default is local"),
         ("--dry-run", "Shows what would happen and changes nothing"),
-        ("--help all", "Lists all targets and parameters"),
+    ];
+
+    private static readonly (string Name, string Text) HelpAll = ("--help all", "Lists all targets and parameters");
+
+    /// <summary>The settings that users change most often. They apply to many targets, so their descriptions name none.</summary>
+    private static readonly string[] CommonSettings =
+    [
+        "Kibana",
+        nameof(IClusterParameters.ElasticsearchVersion),
+        nameof(IClusterParameters.SlotsPerZone),
+        nameof(IClusterParameters.SlotInstanceType),
+        nameof(IClusterParameters.VolumeSize),
     ];
 
     /// <summary>Runs this extension before Nuke's help, which has priority 5.</summary>
@@ -56,7 +67,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         if (input.Targets.Count > 0)
         {
             PrintSection("Targets", TargetRows(input.Targets));
-            PrintSection("Options", [.. ParameterRows(BuildMembers.ShapeOf(build).Parameters.Where(AppliesToRequestedTarget)), .. Options]);
+            PrintSection("Options", [.. OptionsOfRequestedTargets(), HelpAll]);
 
             var commands = new TargetCommands(input).Of(input.Targets.Except(customMembers.Targets));
             foreach (var command in commands.Where(command => command.Example.Length > 0))
@@ -66,7 +77,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         {
             PrintSection("Targets", CommonTargets.Where(row => targets.ContainsKey(row.Name) && !customMembers.Targets.Contains(row.Name)));
             PrintSection("Defined in this repository", [.. TargetRows(customMembers.Targets), .. ParameterRows(customMembers.Parameters)]);
-            PrintSection("Options", Options);
+            PrintSection("Options", [.. Options, HelpAll]);
         }
 
         Environment.Exit(0);
@@ -93,6 +104,17 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
             .ThenBy(parameter => parameter.Name, StringComparer.Ordinal)
             .Select(parameter => parameter with { Description = parameter.Description?.Replace("{default_target}", defaults) });
         PrintSection("Parameters", ParameterRows(parameters));
+    }
+
+    /// <summary>Returns the options in the order of their use. The options that only a deployment has are for rare cases.</summary>
+    private IEnumerable<(string, string)> OptionsOfRequestedTargets()
+    {
+        var shape = BuildMembers.ShapeOf(build);
+        var ownOptions = ParameterRows(shape.Parameters.Where(AppliesToRequestedTarget));
+        if (!input.Targets.Any(target => target is nameof(QuorumBuild.Deploy) or nameof(IPlan.Plan))) return [.. ownOptions, .. Options];
+
+        var settings = CommonSettings.Select(shape.FindParameter).OfType<BuildParameter>();
+        return [.. Options, .. ParameterRows(settings), .. ownOptions];
     }
 
     // A parameter's description starts with the targets that it applies to: "Plan, Smoke: …".
