@@ -33,7 +33,9 @@ internal static class BadInput
         if (error is InputException refusal) error = input.Located(refusal);
         var targetNames = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
         ReportToGitHub(error, $"Refused, nothing was changed: {targetNames} for the profile {input.Profile}{CommitSuffix(input.Root)}");
-        return new(DataOutput.Stderr.Wrap($"{error}"), "", error);
+
+        var shown = error is InputException located ? input.WithProbableCommand(located) : error;
+        return new(DataOutput.Stderr.Wrap($"{shown}"), "", error);
     }
 
     /// <summary>

@@ -19,12 +19,9 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Active
 
     public static ProfileNames Of(QuorumSettings settings)
     {
-        var folder = Path.Combine(settings.Root, ".nuke");
         string[] clusterFilesProfile = string.IsNullOrEmpty(settings.ClusterFilesOf) ? [] : [settings.ClusterFilesOf];
         string[] activeProfiles = [.. clusterFilesProfile, .. settings.EarlierProfiles, settings.Profile];
-        var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "parameters.*.json") : [];
-        var profilesWithFile = files.Select(file => Path.GetFileNameWithoutExtension(file)["parameters.".Length..]);
-        return new([.. activeProfiles.Union(profilesWithFile).Union(["local"])], activeProfiles);
+        return new([.. activeProfiles.Union(ParameterFile.ProfilesIn(settings.Root))], activeProfiles);
     }
 
     /// <param name="name">A file's name without its extension.</param>

@@ -29,6 +29,9 @@ public sealed record BuildInput(
     /// <summary>The values of the command line, and those of environment variables that differ from what the files say.</summary>
     internal IReadOnlyList<GivenValue> Overrides { get; init; } = [];
 
+    /// <summary>The refused arguments whose probable meaning is known. <see cref="Values"/> has that meaning in their place.</summary>
+    internal IReadOnlyList<InputProblem> GuessedProblems { get; init; } = [];
+
     public string Profile => Items(BuildShape.Profile) is [.., var last] ? last : "local";
 
     public IEnumerable<GivenValue> Of(string name) => Values.Where(value => value.Parameter.Name == name);
@@ -43,6 +46,19 @@ public sealed record BuildInput(
     /// <summary>Labels each validation error with the source of the invalid value, such as a line in a parameters file.</summary>
     public InputException Located(InputException refusal) =>
         new([.. refusal.Problems.Select(problem => OptionSyntax.AsWritten(problem with { Place = problem.Place ?? LocationOf(problem) }))]);
+
+    /// <summary>Makes the command that was probably meant the error's advice, if every problem has a probable correction.</summary>
+    internal StageException WithProbableCommand(InputException refusal)
+    {
+        var wrongValues = refusal.Problems.Except(GuessedProblems).ToList();
+        if (wrongValues.Exists(problem => problem.Instead is null)) return refusal;
+
+        var corrected = wrongValues.Aggregate(
+            Advice.Rerun, (again, problem) => again.With($"--{InputProblem.Kebab(problem.Parameter)}", problem.Instead));
+        var command = Invocations.WithoutPrivateText(this).Format(corrected);
+        var isMasked = command.Contains(Redaction.Mark, StringComparison.Ordinal);
+        return new(refusal.Message, isMasked ? $"put your own text in place of {Redaction.Mark}: {command}" : command);
+    }
 
     private InputPlace? LocationOf(InputProblem problem)
     {

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Infra;
 
 namespace Quorum.Settings;
 
@@ -7,6 +8,11 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
 {
     /// <summary>The names of Nuke's built-in parameters that select which files are read and which targets run.</summary>
     public const string Target = "Target", Skip = "Skip", Profile = "Profile", Root = "Root", Help = "Help";
+
+    /// <summary>A shorter name, such as the X of <c>-X</c>, is within two typos of unrelated names.</summary>
+    private const int ShortestMisspeltName = 3;
+
+    private static string VersionHint => $"this is Quorum {QuorumRelease.Current}";
 
     /// <summary>Looks up a name as Nuke does, ignoring case and dashes.</summary>
     internal string? FindTarget(string word) =>
@@ -20,11 +26,22 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
         TypedText.Nearest(word, Parameters.Select(parameter => parameter.Name));
 
     /// <summary>Returns the error message for an unknown target name.</summary>
-    internal string UnknownTargetMessage(string word) => $"not a target of this build; {TargetHint(word)}";
+    internal string UnknownTargetMessage(string word, string? hint = null) => $"not a target of this build; {hint ?? TargetHint(word)}";
+
+    /// <summary>Returns the advice for an unknown option, whose name is given without dashes.</summary>
+    internal string OptionHint(string name)
+    {
+        if (name == "version") return $"{VersionHint}, and --elasticsearch-version sets the version of Elasticsearch";
+
+        var suggestion = name.Length < ShortestMisspeltName ? null : NearestParameter(name);
+        var question = suggestion is null ? "" : $"did you mean --{InputProblem.Kebab(suggestion)}? ";
+        return $"{question}{Advice.Help} lists the parameters";
+    }
 
     private string TargetHint(string word)
     {
         if (FindParameter(word) is { } parameter) return $"did you mean {parameter.Option}?";
+        if (word == "version") return VersionHint;
         if (TypedText.Nearest(word, Targets) is { } suggestion) return $"did you mean {suggestion}?";
 
         return $"{Advice.Help} lists the targets";

@@ -18,6 +18,16 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     /// <inheritdoc cref="BuildInput.WantsAllHelp"/>
     public bool WantsAllHelp { get; private set; }
 
+    /// <summary>Returns whether the repository has a profile with this name.</summary>
+    public Func<string, bool> IsProfile { get; init; } = _ => false;
+
+    /// <inheritdoc cref="BuildInput.GuessedProblems"/>
+    public List<InputProblem> GuessedProblems { get; } = [];
+
+    private Guesses Guesses => new(build, _targets, _values, IsProfile);
+
+    private bool IsRequest => _targets.Contains(Guesses.Curl);
+
     /// <summary>The next command-line argument, or null if that argument is an option.</summary>
     private string? NextNonOption
     {
@@ -94,8 +104,12 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     {
         if (!IsTarget(word))
         {
-            var followsSecret = _values.Count > 0 && _values[^1].Parameter.IsSecret;
-            Refuse(followsSecret ? InputProblem.Secret : word, build.UnknownTargetMessage(word));
+            var followsSecret = _values is [.., { Parameter: { IsSecret: true } or { Name: Guesses.CurlBody } }];
+
+            // The rest of a secret that has a space must not reach the suggested command as another option's value.
+            var guess = _values is [.., { Parameter.IsSecret: true }] ? null : Guesses.ForWord(word, NextNonOption);
+            Refuse(followsSecret ? InputProblem.Secret : word, build.UnknownTargetMessage(word, guess?.Hint));
+            if (guess is not null) ContinueWith(guess);
             return;
         }
 
@@ -114,8 +128,10 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         var parameter = build.FindParameter(option);
         if (parameter is null)
         {
-            RefuseUnknown(option);
-            while (NextNonOption is { } word && !IsTarget(word)) _remaining.Dequeue();
+            var guess = Guesses.ForOption(option, NextNonOption);
+            RefuseUnknown(option, guess);
+            if (guess is null) SkipValues();
+            else ContinueWith(guess);
             return;
         }
 
@@ -127,6 +143,25 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
         var words = TakeWords(parameter);
         AddValue(option, parameter, words);
+    }
+
+    private void SkipValues()
+    {
+        while (NextNonOption is { } word && !IsTarget(word)) _remaining.Dequeue();
+    }
+
+    /// <summary>
+    /// Reads on as if the user had typed what was probably meant, so that the error can show the whole command. The argument that was just
+    /// refused remains a problem, so nothing runs.
+    /// </summary>
+    private void ContinueWith(Guess guess)
+    {
+        GuessedProblems.Add(problems[^1]);
+        if (guess.IncludesNextWord) _remaining.Dequeue();
+        if (guess.Target is not null) _targets.Add(guess.Target);
+
+        _values.RemoveAll(value => guess.Values.Any(guessed => guessed.Parameter == value.Parameter));
+        _values.AddRange(guess.Values);
     }
 
     private List<string> TakeWords(BuildParameter parameter)
@@ -170,8 +205,9 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         _ => isFirst || parameter.Name is BuildShape.Target or BuildShape.Skip || ContinuesList(word),
     };
 
+    // The error for a switch shows its value, and curl's --json is followed by a body.
     private bool IsValueOfSwitch(string word) =>
-        TypedText.ParseBoolean(word) is not null || (!IsTarget(word) && PendingPositional is null);
+        TypedText.ParseBoolean(word) is not null || (!IsTarget(word) && PendingPositional is null && !IsRequest);
 
     private bool ContinuesList(string word)
     {
@@ -214,13 +250,14 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         }
     }
 
-    private void RefuseUnknown(string option)
+    private void RefuseUnknown(string option, Guess? guess)
     {
         var parts = option.Split(['=', ':'], 2);
         var name = string.Concat(parts[0].Where(ch => !TypedText.IsDash(ch)));
         var parameter = build.FindParameter(name);
 
-        var holdsSecret = parts.Length > 1 && (parameter?.IsSecret ?? SecretVariables.IsSecret(name));
+        var isSecret = parameter?.IsSecret ?? SecretVariables.IsSecret(name);
+        var holdsSecret = parts.Length > 1 && (isSecret || IsRequest);
         if (holdsSecret)
         {
             option = $"{parts[0]}={InputProblem.Secret}";
@@ -229,9 +266,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
         if (parameter is null)
         {
-            var suggestion = build.NearestParameter(name);
-            var hint = suggestion is null ? "" : $"did you mean --{InputProblem.Kebab(suggestion)}? ";
-            Refuse(option, $"not a parameter of this build; {hint}{Advice.Help} lists the parameters");
+            Refuse(option, $"not a parameter of this build; {guess?.Hint ?? build.OptionHint(name)}");
         }
         else if (parts[0].All(char.IsAscii))
         {
@@ -244,5 +279,12 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     }
 
     private void Refuse(string word, string expectation) =>
-        problems.Add(new("Argument", word, expectation) { Place = InputPlace.CommandLine });
+        problems.Add(new("Argument", WithoutRequestText(word), expectation) { Place = InputPlace.CommandLine });
+
+    /// <summary>Cuts an argument of <c>Curl</c> where a body, a query or a password may begin.</summary>
+    private string WithoutRequestText(string word)
+    {
+        var start = word.IndexOfAny(['{', '[', '"', '?', ':', '=']);
+        return IsRequest && start >= 0 ? $"{word[..start]}…" : word;
+    }
 }

@@ -16,7 +16,10 @@ public static class InputReader
         var problems = new List<InputProblem>();
         var values = new List<GivenValue>();
 
-        var commandLine = new CommandLineReader(build, sources.Arguments, problems);
+        var commandLine = new CommandLineReader(build, sources.Arguments, problems)
+        {
+            IsProfile = word => IsProfile(word, build, sources),
+        };
         foreach (var value in commandLine.Read()) AddValue(value);
 
         var environment = new EnvironmentReader(build, sources, problems);
@@ -39,6 +42,7 @@ public static class InputReader
         return new(root ?? sources.WorkingFolder, values, environment.UnknownVariables(), problems)
         {
             WantsAllHelp = commandLine.WantsAllHelp,
+            GuessedProblems = commandLine.GuessedProblems,
             Overrides = overrides,
             WithFiles = (readFile, names) => Read(build, sources with { ReadFile = readFile }, names),
         };
@@ -72,6 +76,26 @@ public static class InputReader
             values.Add(normalized);
             problems.AddRange(normalized.Problems(build));
         }
+    }
+
+    // This is asked while the command line is being read, so it cannot use --root.
+    private static bool IsProfile(string word, BuildShape build, InputSources sources)
+    {
+        var environment = new EnvironmentReader(build, sources, problems: []);
+        var given = build.FindParameter(BuildShape.Root) is { } parameter ? environment.Read(parameter) : null;
+        return RootOf(given, sources, problems: []) is { } root && ParameterFile.ProfilesIn(root).Contains(word);
+    }
+
+    private static InputProblem UnknownProfile(string profile, GivenValue given, string root)
+    {
+        var known = ParameterFile.ProfilesIn(root).Order(StringComparer.Ordinal).ToList();
+        var nearest = TypedText.Nearest(profile, known);
+        var hint = nearest is null ? $"expected one of {Words.List(known)}" : $"did you mean {nearest}?";
+        var problem = given.Parameter.Problem(
+            profile, $"no such profile: {ParameterFile.NameOf(profile)} does not exist; {hint}", given.Place);
+
+        // A corrected --profile replaces all profiles of the command.
+        return problem with { Instead = given.Items.Count == 1 ? nearest : null };
     }
 
     private static string? RootOf(GivenValue? given, InputSources sources, List<InputProblem> problems)
@@ -115,8 +139,7 @@ public static class InputReader
                 }
                 else if (profile is not null && ParameterFile.For(profile) != ParameterFile.Common)
                 {
-                    var expectation = $"no such profile: {name} does not exist";
-                    problems.Add(profiles!.Parameter.Problem(profile, expectation, profiles.Place));
+                    problems.Add(UnknownProfile(profile, profiles!, root));
                 }
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

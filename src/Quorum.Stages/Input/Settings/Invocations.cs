@@ -12,6 +12,9 @@ internal static class Invocations
         return Of(profiles.Count > 1 ? string.Join('+', profiles) : input.Profile, input.Overrides);
     }
 
+    /// <summary>Works like <see cref="Of(BuildInput)"/>, but masks secrets, and the body and the query of a request.</summary>
+    public static Invocation WithoutPrivateText(BuildInput input) => Of(input with { Overrides = [.. input.Overrides.Select(Masked)] });
+
     /// <summary>Parses a command line without the build's list of targets and parameters, for callers that have only the words.</summary>
     public static Invocation Of(string profile, IReadOnlyList<string> arguments)
     {
@@ -32,6 +35,15 @@ internal static class Invocations
         var others = repeated.Except(positional).Except(withPairs);
         return new(profile, [.. words], [.. others.Select(OptionOf), .. PairsOf(withPairs)]);
     }
+
+    private static GivenValue Masked(GivenValue value) => value switch
+    {
+        { Parameter.IsSecret: true } or { Parameter.Name: Guesses.CurlBody, Text: not ['@', ..] } =>
+            value with { Items = [Redaction.Mark] },
+        { Parameter.Name: Guesses.CurlPath } when value.Text.Split('?', 2) is [var path, _] =>
+            value with { Items = [$"{path}?{Redaction.Mark}"] },
+        _ => value,
+    };
 
     // Other variables belong to the shell or the job in which they are set, and may hold a document or a confirmation.
     private static bool IsRepeated(GivenValue value) =>

@@ -18,6 +18,15 @@ public sealed record ParameterFile(string Name, string Text)
     /// </summary>
     public static string For(string profile) => profile == "local" ? Common : NameOf(profile);
 
+    /// <summary>Returns the profiles that have a file, and the local profile, which needs none.</summary>
+    internal static List<string> ProfilesIn(string root)
+    {
+        var folder = Path.Combine(root, ".nuke");
+        var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "parameters.*.json") : [];
+        var profilesWithFile = files.Select(file => Path.GetFileNameWithoutExtension(file)["parameters.".Length..]);
+        return [.. profilesWithFile.Union(["local"])];
+    }
+
     /// <returns>The values as they were written.</returns>
     internal List<GivenValue> Read(BuildShape build, List<InputProblem> problems)
     {
