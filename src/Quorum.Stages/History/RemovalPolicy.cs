@@ -33,7 +33,7 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
                     + $"{settings.Consent.CommandWithAllow([AllowStackRemovals], rerunCommand)}";
         }
 
-        return new(Message("This checkout was not deployed", divergence, lines), RemedyOf(divergence, overrideAdvice));
+        return new(Message("Deploying is not safe", divergence, lines), RemedyOf(divergence, overrideAdvice));
     }
 
     /// <summary>Checks <c>cluster/</c> for unconfirmed removals just before it is applied.</summary>

@@ -215,7 +215,7 @@ public static class StatusView
                 { IsMaster: true } => new("master", new Style(Color.Green)),
                 _ => new("joined", new Style(Color.Green)),
             },
-            new(Roles(slot, wide) + (slot.Votes ? "*" : "")),
+            new(Roles(slot) + (slot.Votes ? "*" : "")),
             new(slot.Version),
             new(digest[..Math.Min(digest.Length, wide ? DigestLength : ShortDigestLength)]),
             // Show only the task definition's revision number, because its family name repeats the slot's name.
@@ -230,12 +230,12 @@ public static class StatusView
     }
 
     /// <summary>Returns a node's main roles, such as "master+hot". Secondary roles, such as ingest on a data node, are omitted.</summary>
-    private static string Roles(SlotStatus slot, bool wide)
+    private static string Roles(SlotStatus slot)
     {
         var tiers = slot.Roles.Contains("data") ? ["data"] : slot.Roles.Where(role => role.StartsWith("data_", StringComparison.Ordinal));
         string[] main = [.. slot.Roles.Where(role => role == "master"), .. tiers.Select(tier => tier.Split('_')[^1])];
         if (main.Length == 0 && slot.InCluster) main = [slot.Roles.FirstOrDefault("coordinating")];
-        return string.Join('+', wide ? main : main.Take(1));
+        return string.Join('+', main);
     }
 
     private static string OrDefault(string text, string otherwise) => text.Length > 0 ? text : otherwise;

@@ -88,11 +88,15 @@ internal sealed record Deployed
             return commits switch
             {
                 [] => "the nodes were rolled back",
+                _ when Rejections.All(IsOfEditsOnly) => "the uncommitted edits or command-line options on the nodes were rolled back",
                 [var only] => $"the nodes were rolled back from commit {only}",
                 _ => $"the nodes were rolled back from commits {Words.List(commits)}",
             };
         }
     }
+
+    private static bool IsOfEditsOnly(Rejection rejection) =>
+        rejection.Bad.Commit is { EditedCheckoutId: not null } bad && bad.Id == rejection.Good?.Commit?.Id;
 
     /// <summary>Returns the id of the manifest that a step of this kind would replace.</summary>
     public string? ManifestOf(StepKind kind) => kind switch

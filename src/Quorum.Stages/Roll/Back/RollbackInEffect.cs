@@ -46,7 +46,7 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
     private string WarningOf(Deployed deployed)
     {
         var state = $"{deployed.ActiveRollbackMessage}, "
-            + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git. ";
+            + "and Deploy keeps the nodes' configuration as it is until you revert or correct the rolled-back change in git. ";
         return deployment.Rollback?.ReappliedChanges is [_, ..] rolledBackChanges
             ? $"{state}This checkout still contains these rolled-back changes: "
                 + $"{Words.List(rolledBackChanges, RollbackVerdict.MaxChangesNamed)}. "
