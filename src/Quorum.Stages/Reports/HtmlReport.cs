@@ -58,6 +58,8 @@ public static class HtmlReport
         page.Add($"<header><span class=\"badge {style}\">{outcome}</span><h1>{report.Headline}</h1>");
         page.Add($"<p class=\"soft\">profile {report.Profile} · {Durations.Day(report.At)}</p></header>\n");
         if (report.Failure.Length > 0) page.Add($"<div class=\"box bad\" role=\"alert\">{Lines(report.Failure, "p")}</div>\n");
+        foreach (var (deployment, changes) in report.Stages.SelectMany(stage => stage.Facts).Where(IsTheChange))
+            page.Add($"<div class=\"box\"><b>{deployment}</b><p>{changes}</p></div>\n");
         foreach (var warning in report.Warnings) page.Add($"<div class=\"box warn\">{Lines(warning, "p")}</div>\n");
         page.Add($"<div class=\"figures\">");
         Figure(Durations.Text(report.Stages.Aggregate(TimeSpan.Zero, (sum, stage) => sum + stage.Duration)), "time of all stages");
@@ -66,7 +68,7 @@ public static class HtmlReport
         {
             if (proof.IsReadBack) Figure($"{proof.Lost.Count}", $"lost of {proof.Acknowledged} acknowledged writes");
             else Figure($"{proof.Acknowledged}", "acknowledged writes (not verified)");
-            Figure(Durations.Text(proof.LongestWriteGap), "longest time without a write");
+            Figure(string.Create(CultureInfo.InvariantCulture, $"{proof.LongestWait.TotalSeconds:0.0} s"), "longest that clients waited");
         }
         if (report.Smoke is { } smoke)
             Figure($"{smoke.Count(Verdict.Pass)} / {smoke.Checks.Count - smoke.Count(Verdict.Skip)}", "smoke checks passed");
@@ -74,6 +76,9 @@ public static class HtmlReport
 
         void Figure(string number, string text) => page.Add($"<div><b>{number}</b><span>{text}</span></div>");
     }
+
+    /// <summary>Finds the run's entry in the deployment history, such as "Deployment 7", which says what has changed.</summary>
+    private static bool IsTheChange(KeyValuePair<string, string> fact) => fact.Key.StartsWith("Deployment ", StringComparison.Ordinal);
 
     /// <param name="element">Around each line: <c>p</c> or <c>div</c>.</param>
     private static HtmlPage Lines(string text, string element)
@@ -113,12 +118,13 @@ public static class HtmlReport
     private static HtmlPage What(StageOutcome stage, bool isTold)
     {
         var summary = isTold ? Of($"see above") : Lines(stage.Summary, "div");
-        if (stage.Facts.Count == 0) return summary;
+        var details = stage.Facts.Where(fact => !IsTheChange(fact)).ToList();
+        if (details.Count == 0) return summary;
         var facts = new HtmlPage();
-        foreach (var fact in stage.Facts) facts.Add($"<div><dt>{fact.Key}</dt><dd>{WithCommands(fact.Value)}</dd></div>");
+        foreach (var fact in details) facts.Add($"<div><dt>{fact.Key}</dt><dd>{WithCommands(fact.Value)}</dd></div>");
         return stage.Result == StageResult.Failed
             ? summary.Add($"<dl>{facts}</dl>")
-            : summary.Add($"<details><summary>{Words.Count(stage.Facts.Count, "fact")}</summary><dl>{facts}</dl></details>");
+            : summary.Add($"<details><summary>{Words.Count(details.Count, "fact")}</summary><dl>{facts}</dl></details>");
     }
 
     private static void Roll(HtmlPage page, RollTimeline roll, bool isTold)
@@ -192,7 +198,7 @@ public static class HtmlReport
             _ => "Before → after the run",
         };
         var health = new[] { before, after }.OfType<ClusterStatus>().Select(status => status.Health.ToString().ToLowerInvariant());
-        page.Add($"<p class=\"soft\">{which}: {string.Join(" → ", health)}</p>\n");
+        page.Add($"<p class=\"soft\">{which}: {string.Join(" → ", health)}</p>\n<div class=\"zones\">");
         var (was, now) = (Slots(before), Slots(after));
         var slots = now.Concat(was).DistinctBy(slot => slot.Key).Select(slot => (slot.Value.Zone, Last: slot.Value.Slot));
         foreach (var zone in slots.GroupBy(slot => slot.Zone, slot => slot.Last).OrderBy(zone => zone.Key, StringComparer.Ordinal))
@@ -207,6 +213,8 @@ public static class HtmlReport
                     slot.InCluster ? "" : "bad", slot.Name, StateOf(slot), Change(slot, each => each.Version),
                     Change(slot, each => Short(each.Digest)), IsRemoved(slot) ? "" : Load(slot))));
         }
+
+        page.Add($"</div>");
 
         bool IsRemoved(SlotStatus slot) => after is not null && !now.ContainsKey(slot.Name);
 

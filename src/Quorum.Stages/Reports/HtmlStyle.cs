@@ -39,7 +39,10 @@ internal static class HtmlStyle
         th, td { padding:7px 10px 7px 0; border-bottom:1px solid var(--line); vertical-align:top; overflow-wrap:break-word; }
           th, td:first-child, td.line { white-space:nowrap; }
         td:not(.line, :first-child) { overflow-wrap:anywhere; min-width:9em; }
-        @media (min-width:641px) { td[data-head=Evidence] + td { width:30%; } }
+        @media (min-width:641px) { td[data-head=Evidence] + td { width:30%; }
+          .zones table { table-layout:fixed; } .zones td.line { white-space:normal; }
+          .zones th:nth-child(1) { width:12%; } .zones th:nth-child(2) { width:22%; }
+          .zones th:nth-child(3) { width:15%; } .zones th:nth-child(4) { width:26%; } }
         dl { margin:4px 0; font-size:13px; color:var(--soft); }
         dl div { display:grid; grid-template-columns:9em 1fr; gap:8px; } dt { overflow-wrap:anywhere; }
         dd { margin:0; overflow-wrap:anywhere; color:var(--text); }

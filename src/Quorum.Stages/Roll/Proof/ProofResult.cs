@@ -73,12 +73,14 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
                 : RedMoments.Count > 0 ? $"RED FOR A MOMENT{where}"
                 : NotRed;
             var unwatched = UnwatchedSeconds > 0 ? $"HEALTH UNKNOWN FOR {UnwatchedSeconds:0} s; otherwise " : "";
-            var gap = LongestReadGap > LongestWriteGap ? LongestReadGap : LongestWriteGap;
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{unwatched}{zones}, {health}, clients waited at most {gap.TotalSeconds:0.0} s{AtEndpoint}");
+                $"{unwatched}{zones}, {health}, clients waited at most {LongestWait.TotalSeconds:0.0} s{AtEndpoint}");
         }
     }
+
+    /// <summary>The longest time for which a writer or a reader had no answer.</summary>
+    internal TimeSpan LongestWait => LongestReadGap > LongestWriteGap ? LongestReadGap : LongestWriteGap;
 
     private string NotRed => UnwatchedSeconds > 0 ? "not red" : "never red";
 
