@@ -40,6 +40,9 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
         RunSummary.WriteEnd(console, runner.Subject, Stages, hasReport: hasReportFile && Stages.Count > 1);
         if (report is not null && github.IsActive) TellGitHub(report);
 
+        // The targets depend on LocalUp, which means nothing to a user of AWS unless it is all that was asked for.
+        string[] unmentioned = runner.Context.Settings.Cloud == CloudKind.Aws && (HasView || Stages.Count > 0) ? ["LocalUp"] : [];
+        skipped = [.. skipped.Except(unmentioned)];
         if (skipped.Count > 0) console.Say($"Skipped: {string.Join(", ", skipped)}");
         notRun = [.. notRun.Except(Stages.Select(outcome => outcome.Stage))];
         if (notRun.Count > 0) console.Say($"Not run: {string.Join(", ", notRun)}");

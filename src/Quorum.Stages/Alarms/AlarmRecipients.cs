@@ -12,8 +12,11 @@ namespace Quorum.Alarms;
 internal sealed record AlarmRecipients(IReadOnlyList<string> ConfiguredEmails, IReadOnlyList<Subscriber> Subscribers)
 {
     public static Remedy Remedy =>
-        $"If a subscription is unconfirmed, open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). "
+        $"If a subscription is unconfirmed, open the link in its confirmation mail ({Advice.Docs("alarms")}). "
         + $"If a configured topic is not notified, or a configured address is not subscribed, run {Advice.ProvisionInfra}";
+
+    /// <summary>The folder to which the embedded AWS writes its mails. It is null on AWS.</summary>
+    public string? MailFolder { get; init; }
 
     public IReadOnlyList<string> ConfirmedRecipients => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
 
@@ -39,7 +42,7 @@ internal sealed record AlarmRecipients(IReadOnlyList<string> ConfiguredEmails, I
 
     private ExpiringItem WarningFor(string address)
     {
-        const string confirmHint = "open the link in the mail from AWS Notifications";
+        var confirmHint = $"open the link in the mail {(MailFolder is null ? "from AWS Notifications" : $"in the folder {MailFolder}")}";
         Remedy subscribeAdvice =
             $"run {Advice.ProvisionInfra}, then {confirmHint}; or remove the address from \"alarmEmails\" in InfraOptions";
         var remedy = HasSubscription(address) ? confirmHint : subscribeAdvice;

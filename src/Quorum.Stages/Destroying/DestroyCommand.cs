@@ -52,7 +52,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var plan = await teardown.PlanAsync(run.Cancellation);
         await RequireReshapingFinishedAsync(context, stack.State.Graph, plan, run.Cancellation);
 
-        stack.Log.ReportPlan(Teardown.StepsOf(stack.State.Graph, plan), "will");
+        stack.Log.ReportTeardown(Teardown.StepsOf(stack.State.Graph, plan));
         await ListForeignResourcesAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {

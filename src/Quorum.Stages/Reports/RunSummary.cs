@@ -55,8 +55,9 @@ public static class RunSummary
         var nodesAndReason = simulated.Facts.FirstOrDefault(fact => fact.Key == "Why").Value ?? "simulated nodes";
         console.Say($"This cluster has {redaction.Apply(nodesAndReason).TrimEnd('.')}.");
 
-        // Skip this hint if Docker is already running. In that case, other advice explains how to replace the simulated nodes.
-        if (simulated.Next is []) console.Say("With a Docker engine, a new cluster runs real Elasticsearch.");
+        // The hint is news only when the embedded AWS starts. If Docker is already running, other advice explains how to get real nodes.
+        if (simulated is { Result: StageResult.Changed, Next: [] })
+            console.Say("With a Docker engine, a new cluster runs real Elasticsearch.");
     }
 
     private static Color Colour(StageResult result) => result switch

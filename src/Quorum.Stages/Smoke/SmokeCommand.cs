@@ -117,7 +117,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
 
         run.Results.Store(result);
-        outcome = outcome with { Next = (Remedy)Advice.ListNodes };
+        var hasNewNodes = run.Results.Of<RolledCluster>()?.Report is { Created.Count: > 0 };
+        outcome = outcome with { Next = hasNewNodes ? (Remedy)Advice.ListNodes : Remedy.None };
         return TestsTheCheckout ? outcome : outcome.Warn(await new IndexDependencies(client, run.Cancellation).WarningsAsync());
 
         async Task<SmokeExpectation> RefreshExpectationAsync()

@@ -92,7 +92,7 @@ public sealed class ProvisionStage(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         settings = await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.CreateSignedClient, cancellation);
-        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
+        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), stack.Log);
         progress.Report(new(settings.Profile, "planning"));
         var plan = await GuardedPlanAsync();
         while (plan.BlockedSteps.Count > 0)
@@ -129,7 +129,7 @@ public sealed class ProvisionStage(
             var previewedPlan = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             for (var round = 0; round < MaxCorrectionRounds && await CorrectStateAsync(stack, previewedPlan, cancellation); round++)
             {
-                preview = new(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
+                preview = new(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), stack.Log);
                 previewedPlan = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             }
 
@@ -240,7 +240,7 @@ public sealed class ProvisionStage(
         var (profile, refresh) = (stack.Settings.Profile, stack.Settings.Provision.Refresh);
         if (!stack.State.Exists) return StackPlan.Between(null, ResourceGraph.Parse(await GraphExport.ExportAsync(config, profile)));
 
-        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, config, progress);
+        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, config, stack.Log);
         try
         {
             return await preview.RunAsync(refresh, cancellation);

@@ -1,18 +1,25 @@
 using Pulumi.Automation;
 using Quorum.Foundation;
 using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
 using Quorum.Stack.Engines;
 
 namespace Quorum.Stack;
 
 /// <summary>
-/// Reports stack changes. Deletions, replacements, adoptions and repairs are always printed by name. Other changes are counted by resource
-/// type, for logs, dry runs and the report.
+/// Reports stack changes. An update's deletions, replacements, adoptions and repairs are always printed by name. Other changes are
+/// counted, for logs, dry runs and the report.
 /// </summary>
 internal sealed class StackLog(IProgress<StageProgress> progress)
 {
+    public const string ForeignTagsItem = "tags added by others";
+
     private const string Create = "create", Update = "update";
 
+    /// <summary>A longer list of types or resources is printed as a count.</summary>
+    private const int MaxListed = 5;
+
+    private readonly HashSet<string> _reportedTags = [];
     private readonly List<(string Name, string Line)> _plannedRows = [];
     private bool _isRestoringRevertedStack;
 
@@ -34,6 +41,23 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     {
         AdoptedUrns.Add(resource.Urn);
         Report(resource.Name, "adopted", resource.Id);
+    }
+
+    /// <summary>Names each key once, although a run may preview the stack several times.</summary>
+    public void ReportForeignTags(IEnumerable<string> keys)
+    {
+        var newKeys = keys.Where(_reportedTags.Add).ToList();
+        if (newKeys.Count > 0) Report(ForeignTagsItem, "kept", $"from now on, deployments ignore {Words.OneLine(Words.List(newKeys))}");
+    }
+
+    /// <summary>Names the resources that hold data or run the nodes, and counts the many others.</summary>
+    public void ReportTeardown(StackPlan plan)
+    {
+        var counted = plan.Steps.Where(step => !PlanTree.IsVital(step.Type)).Select(step => step.Urn).ToList();
+        if (counted.Count <= MaxListed) counted.Clear();
+
+        ReportPlan(plan.Without(counted), "will");
+        if (counted.Count > 0) Report("will delete", $"{counted.Count} other resources, which --dry-run lists");
     }
 
     public void ReportMissing(IEnumerable<GraphResource> resources)
@@ -70,8 +94,9 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
             foreach (var line in lines)
             {
                 _plannedRows.Add(($"resources to {steps.Key}", line));
+                var text = showsCountOnly && kinds.Count() > MaxListed ? Words.Count(steps.Count(), "resource") : line;
                 progress.Report(
-                    StageProgress.Notice($"{verbPrefix} {steps.Key}", line) with { IsForLogs = showsCountOnly && verbPrefix == "will" });
+                    StageProgress.Notice($"{verbPrefix} {steps.Key}", text) with { IsForLogs = showsCountOnly && verbPrefix == "will" });
             }
         }
     }

@@ -7,6 +7,7 @@ using Quorum.Infra.Alarms;
 using Quorum.Logins;
 using Quorum.Pipeline;
 using Quorum.Secrets;
+using Quorum.Settings;
 
 namespace Quorum.Status;
 
@@ -81,7 +82,8 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
 
         var topic = AlarmTopic.Arn(_context.Settings.Infra);
         var subscribers = await TopicSubscribers.ReadAsync(_context.Aws, topic, cancellation);
-        return new AlarmRecipients(addresses.Split(','), subscribers).Warnings;
+        var mailFolder = _context.Settings.Cloud == CloudKind.Local ? $".nuke/temp/local/{_context.Settings.Profile}/mail" : null;
+        return new AlarmRecipients(addresses.Split(','), subscribers) { MailFolder = mailFolder }.Warnings;
     }
 
     /// <summary>Returns the end-of-support date of the oldest Elasticsearch version that is deployed on any slot.</summary>

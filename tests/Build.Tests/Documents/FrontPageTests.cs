@@ -24,9 +24,9 @@ public sealed class FrontPageTests
 
         var deploy = await copy.RunWithAsync(withoutDocker, ["Deploy"]);
 
-        // This output is redirected, so it also has the resource types and the periodic progress, which a terminal does not keep.
+        // This output is redirected, so it also has the count of resources and the periodic progress, which a terminal does not keep.
         var printed = deploy.Lines.Where(line => line.Length > 0 && !Regex.IsMatch(line, @"^\d\d:\d\d:\d\d (?!warning)"));
-        Assert.Contains("3 NatGateway", deploy.Output);
+        Assert.Matches(@"will create: \d+ resources", deploy.Output);
         Assert.Equal(Comparable(sample.Select(line => line.Value)), Comparable(printed).Replace($":{copy.Port}", $":{defaultPort}"));
 
         static string Comparable(IEnumerable<string> lines) => Regex.Replace(string.Join('\n', lines), @" +(\d+ m )?[\d.]+ s  ", " TIME ");

@@ -85,7 +85,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
 
         Assert.Matches(@"\(ann@example.org is not subscribed\): run ./build.sh ProvisionInfra", await RunNightlyAsync());
         await Lab.MustAsync($"ProvisionInfra {options}");
-        Assert.Contains("has not confirmed its subscription): open the link", await RunNightlyAsync());
+        Assert.Contains("has not confirmed its subscription): open the link in the mail in the folder .nuke", await RunNightlyAsync());
         await OpenLastLinkAsync();
         Assert.DoesNotContain("alarm-mail", await ExpiryKindsAsync());
     }

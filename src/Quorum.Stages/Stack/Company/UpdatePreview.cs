@@ -1,5 +1,4 @@
 using Pulumi.Automation;
-using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Components;
 using Quorum.Provisioning;
@@ -12,7 +11,7 @@ namespace Quorum.Stack.Company;
 /// Previews a stack update that preserves tags added outside Quorum. A tag counts as external if the stack has never set its key. Pulumi's
 /// AWS provider is configured to ignore such keys, in this update and in later ones.
 /// </summary>
-internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, InfraConfig declared, IProgress<StageProgress> progress)
+internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, InfraConfig declared, StackLog log)
 {
     private readonly ForeignTags _tags = new(declared, stack);
     private InfraConfig? _config;
@@ -33,7 +32,7 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
         var resourcesToMove = ResourcesToMove(plan.Steps).Except(_config.Moving).ToList();
         if (foreignKeys.Count == 0 && resourcesToMove.Count == 0 && MayRefresh) return plan;
 
-        if (foreignKeys.Count > 0) progress.Report(new("tags added by others", "kept", Detail: Words.List(foreignKeys)));
+        log.ReportForeignTags(foreignKeys);
         _config = _config with
         {
             IgnoreTags = _tags.KeysToIgnore([.. _config.IgnoreTags, .. foreignKeys]),
