@@ -26,6 +26,9 @@ internal sealed record RunHooks
     /// <summary>The width of the user's terminal. If null, the output is a log that shows every step.</summary>
     public int? Columns { get; init; }
 
+    /// <summary>Whether a run without a terminal shows only what a user's log shows, instead of every step.</summary>
+    public bool IsPlainLog { get; init; }
+
     /// <summary>Replies to the run's questions. By default, nobody is there to reply.</summary>
     public UserPrompt Prompt { get; init; } = new(_ => null, IsAtATerminal: false);
 
@@ -149,6 +152,7 @@ internal sealed partial class Lab
     {
         var settings = SettingsOf(input);
         var targets = TargetOrder.Of(input.Targets).Except(input.Items(BuildShape.Skip));
+        string[] skipped = settings.Cloud == CloudKind.Aws ? [.. targets.Intersect(["LocalUp"])] : [];
         if (hooks.Role is not null || settings.Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
@@ -159,7 +163,7 @@ internal sealed partial class Lab
         var console = Terminal.Create(screen, redirected: true, _ => null);
         if (hooks.Columns is { } columns) (console.Profile.Width, console.Profile.Capabilities.Interactive) = (columns, true);
 
-        var isVerbose = hooks.Columns is null || input.Text("Verbosity")?.ToLowerInvariant() == "verbose";
+        var isVerbose = hooks is { Columns: null, IsPlainLog: false } || input.Text("Verbosity")?.ToLowerInvariant() == "verbose";
         var display = new ConsoleDisplay(console, console) { ShowsAllProgress = isVerbose, Prompt = hooks.Prompt };
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, hooks.CtrlC);
         await using var runner = new CommandRunner(settings, hooks.Clock ?? Clock, plan, display)
@@ -184,7 +188,7 @@ internal sealed partial class Lab
         {
             var github = new GitHubActions(hooks.Variables.GetValueOrDefault, TextWriter.Null, Redaction.Shared);
             var ending = new RunEnding(runner, display, console, github) { HasView = plan.Any(command => command.IsView) };
-            ending.Tell(skipped: [], notRun: []);
+            ending.Tell(skipped, notRun: []);
             hooks.OnEnded?.Invoke(runner.Results);
             _results = runner.Results;
             _createReport = ending.CreateReport;

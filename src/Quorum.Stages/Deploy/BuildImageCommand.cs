@@ -93,7 +93,10 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     private async Task<StageOutcome> AnnounceAsync(CommandRun run, string tag, StageOutcome outcome)
     {
         var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
-        foreach (var change in next.Changes(SkipsTheStack).Union(RestartCause.Of(next))) run.Output.Say($"change: {change}");
+        var changes = next.Changes(SkipsTheStack).Union(RestartCause.Of(next)).ToList();
+        foreach (var change in changes) run.Output.Say($"change: {change}");
+        foreach (var note in OptionNotes.HowToKeep(next, changes)) run.Output.Say(note);
+        foreach (var note in SkipsTheStack ? [] : OptionNotes.WhyKibanaIsRemoved(next)) run.Output.Say(note);
 
         // Every command prints this warning at its start. It is repeated for a job's summary, because nobody reads a green job's log.
         if (Invocation.Current is { IsGitHubJob: true } && new Checkout(run.Settings.Root).FindGitRefusal() is { } gitRefusal)

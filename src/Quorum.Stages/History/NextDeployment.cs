@@ -71,8 +71,8 @@ internal sealed record NextDeployment(
     }
 
     /// <summary>
-    /// Lists the settings and files that the deployment changes, worded as in the History command. The stack, the nodes, <c>cluster/</c>
-    /// and Kibana are each compared with their last recorded deployment, if they have one.
+    /// Lists the settings and files that the deployment changes, worded as in the History command and with their values. The stack, the
+    /// nodes, <c>cluster/</c> and Kibana are each compared with their last recorded deployment, if they have one.
     /// </summary>
     public IReadOnlyList<string> Changes(bool skipsTheStack = false)
     {
@@ -83,12 +83,13 @@ internal sealed record NextDeployment(
             (true, StepKind.Definitions, Wanted.Definitions),
             (Wanted.Settings.Kibana, StepKind.Kibana, Wanted.Kibana),
         ];
+        var text = new ChangeText(Wanted.Settings, Record.Deployed.Nodes?.Commit?.Id);
         var changes =
             from part in parts
             where part.IsDeployed
             from change in Record.ChangesTo(part.Kind, part.Next) ?? []
             where !change.Item.IsDerived
-            select $"{change}";
+            select text.Describe(change);
         return StageException.Few([.. changes]);
     }
 }

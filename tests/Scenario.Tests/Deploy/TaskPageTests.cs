@@ -16,7 +16,8 @@ public sealed class TaskPageTests : LabScenario
 
     private async Task<(bool, string)> RunAsync(string line)
     {
-        var run = await Lab.RunAsync([.. PrintedAdvice.SplitArguments(line).Select(word => word.Trim('"'))]);
+        string[] arguments = [.. PrintedAdvice.SplitArguments(line).Select(word => word.Trim('"'))];
+        var run = await Lab.RunAsync(arguments, new() { IsPlainLog = true });
         return (run.Succeeded, run.Output);
     }
 }

@@ -25,7 +25,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedCheckout
     /// Command-line options that only control checks and do not change what is deployed. A deployment that uses them still counts as an
     /// exact deployment of its commit.
     /// </summary>
-    private static readonly string[] CheckOnlyOptions = ["--write-probe", "--write-proof"];
+    public static readonly string[] CheckOnlyOptions = ["--write-probe", "--write-proof"];
 
     /// <summary>Whether an option on the command line changes what this run deploys.</summary>
     public static bool HasCommandLineOverrides =>

@@ -42,7 +42,10 @@ internal readonly record struct Item(ItemKind Kind, string Name)
 /// <summary>An item with its old and new value. A null value means that the item is absent.</summary>
 internal sealed record Difference(Item Item, string? From = null, string? To = null)
 {
-    private bool IsHashed => new[] { From, To }.Any(value => value?.StartsWith(Manifest.HashPrefix) == true);
+    public const string Masked = "(secret)";
+
+    [JsonIgnore]
+    public bool IsHashed => new[] { From, To }.Any(value => value?.StartsWith(Manifest.HashPrefix) == true);
 
     private string Verb => (From, To) switch
     {
@@ -63,5 +66,9 @@ internal sealed record Difference(Item Item, string? From = null, string? To = n
         _ => $"{Item.Name} {FormatValue(From)} → {FormatValue(To)}",
     };
 
-    private static string FormatValue(string? value) => string.IsNullOrEmpty(value) ? "(none)" : value;
+    // The redaction of the output cannot recognise a secret by its name here, because no = or : follows the name.
+    private string FormatValue(string? value) =>
+        string.IsNullOrEmpty(value) ? "(none)"
+        : SecretPatterns.IsSecretField(Item.Name, value) ? Masked
+        : value;
 }

@@ -62,6 +62,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
     }
 
     /// <summary>Returns one line of text for each change.</summary>
-    public IEnumerable<string> Describe(Manifest next) =>
-        ChangesTo(next).Where(change => !change.Item.IsDerived).Select(change => $"{change}");
+    /// <param name="describe">Formats a change, if its own text is not enough.</param>
+    public IEnumerable<string> Describe(Manifest next, Func<Difference, string>? describe = null) =>
+        ChangesTo(next).Where(change => !change.Item.IsDerived).Select(describe ?? (change => $"{change}"));
 }

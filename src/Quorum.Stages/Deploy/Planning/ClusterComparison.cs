@@ -10,6 +10,7 @@ using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 using Quorum.Roll;
 using Quorum.Settings;
+using Quorum.Stack;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Graph;
 using Quorum.Verification;
@@ -27,7 +28,12 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var infra = await InfraAsync(state.Graph, present, cancellation);
 
         var guard = new RemovalGuard(context, confirm: null) { RerunCommand = Advice.Deploy, IsPreview = true };
-        var guarded = new GuardedRun(context, new() { Image = checkout.Image }, new Progress<StageProgress>(), cancellation)
+        var tagNotes = new List<string>();
+        var progress = new SynchronousProgress<StageProgress>(step =>
+        {
+            if (step.Item == StackLog.ForeignTagsItem) tagNotes.Add($"{step.Item}: {step.State} ({step.Detail})");
+        });
+        var guarded = new GuardedRun(context, new() { Image = checkout.Image }, progress, cancellation)
         {
             IsPreview = true,
             RemovalGuard = guard,
@@ -52,12 +58,15 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         string[] warnings =
             [.. new[] { roll.RollbackWarning }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings];
 
-        return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
+        var resourceChanges = await DiffOfAsync(infra, guarded.StackPlanAsync());
+        return new(infra, image, infra.Render(resourceChanges), checklist + roll.Text, declared.Text)
         {
             Slots = present?.Slots ?? [],
             Versions = roll.RollbackWarning is null ? runningVersions ?? [] : [],
             Restarts = roll.Restarts,
             HasRollSteps = roll.HasSteps,
+            RollOutline = roll.HasSteps ? roll.Outline : [],
+            ResourceChanges = resourceChanges,
             PushesImage = digest is null,
             Stack = stack,
 
@@ -71,7 +80,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             OtherEffects = [.. expiries.Effects(changesDeclarations: declared.HasChanges)],
             Differences = [.. next.Changes().Union(RestartCause.Of(next))],
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
-            Notes = [.. declared.Notes, .. roll.Notes],
+            Notes = [.. declared.Notes, .. roll.Notes, .. tagNotes, .. OptionNotes.WhyKibanaIsRemoved(next)],
             ComparisonNote = guarded.SkippedGuards is [] ? null : $"Not checked: {string.Join("; ", guarded.SkippedGuardLines)}.",
         };
     }
@@ -105,11 +114,13 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     /// Describes the resource changes. On real AWS they come from the stack's preview, because only the stack records which resources
     /// exist.
     /// </summary>
-    /// <param name="stack">The stack's preview, or null if the preview was refused.</param>
-    private string DiffOf(InfraPlan infra, StackPlan? stack)
+    /// <param name="preview">The stack's preview. It fails if Pulumi fails, and also if a safety check refuses Pulumi's result.</param>
+    private async Task<string> DiffOfAsync(InfraPlan infra, Task<StackPlan> preview)
     {
         if (context.Settings.Cloud != CloudKind.Aws) return infra.RenderDiff();
-        if (stack is null) return "The resource changes are unknown, because Pulumi's preview did not complete.\n";
+        if (await NullOnFailureAsync(preview) is not { } stack)
+            return $"The changes are not listed. {PlanOutline.LinesOf(preview.Exception!.InnerException!.Message).FirstOrDefault()}\n";
+
         if (stack.Changes.Count == 0) return InfraPlan.NoChange;
 
         var changes = stack.Changes.OrderBy(change => PlanTree.Rank(change.Type));

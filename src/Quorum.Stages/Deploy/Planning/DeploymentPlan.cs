@@ -38,6 +38,9 @@ public sealed record DeploymentPlan(
 
     /// <summary>The settings, files and definitions that change, worded as the History command shows them.</summary>
     internal IReadOnlyList<string> Differences { get; init; } = [];
+
+    /// <summary>The body of the short plan. It is null for a first deployment, whose plan is always complete.</summary>
+    internal PlanOutline? Outline { get; init; }
 }
 
 /// <summary>The part of a plan that is saved in <c>artifacts/plan.json</c>.</summary>

@@ -47,6 +47,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Notes = [.. _checkout.ImageWarnings, .. facts.Infra.PolicyWarnings, .. facts.Notes],
             ComparisonNote = facts.ComparisonNote,
             Differences = facts.Differences,
+            Outline = facts.Slots is [_, ..] ? new(facts) : null,
         };
     }
 

@@ -26,7 +26,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         var text = new PlanText(plan, run.Settings.ClusterName + CommitSuffix(plan.Kept.Commit, github.IsActive));
 
         // A CI job always prints the complete plan, because the reader of its log cannot add --verbosity verbose.
-        var isBrief = plan is { Effects: [], Refusal: null } && !run.Output.IsVerbose && !github.IsActive;
+        var isBrief = plan.Outline is not null && !run.Output.IsVerbose && !github.IsActive;
         run.Output.Say(isBrief ? text.ShortForm() : text.ForTerminal());
 
         run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);

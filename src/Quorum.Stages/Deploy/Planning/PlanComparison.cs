@@ -46,6 +46,8 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Slots = before.PresentSlots,
             Versions = _earlier.Version is null ? [] : [_earlier.Version],
             Restarts = restarts,
+            RollOutline = restarts.Count > 1 ? ["order: it depends on the cluster's state, and so does the time"] : [],
+            ResourceChanges = infra.RenderDiff(),
             Stack = stack,
             ChangesOutputs = infra.ChangesOutputs,
             ChangesDefinitions = declared.HasChanges,
@@ -73,7 +75,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
 
         var (earlier, next) = (Manifest.FromStored(_earlier.Manifest), Manifest.FromStored(currentPlan.Manifest!));
         var cause = currentPlan.Tag == _earlier.Tag ? [] : RestartCause.ExplainNewImage(earlier, next, _earlier.Release);
-        return StageException.Few([.. earlier.Describe(next), .. cause]);
+        return StageException.Few([.. earlier.Describe(next, new ChangeText(settings, _earlier.Commit).Describe), .. cause]);
     }
 
     private IEnumerable<Removal> DefinitionRemovals(KeptPlan currentPlan)

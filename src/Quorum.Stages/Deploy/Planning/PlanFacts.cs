@@ -23,6 +23,12 @@ internal sealed record PlanFacts(InfraPlan Infra, string ImageText, string Resou
     /// <summary>Whether the roll has any steps, including steps that restart no node.</summary>
     public bool HasRollSteps { get; init; }
 
+    /// <inheritdoc cref="RollPreview.Outline"/>
+    public IReadOnlyList<string> RollOutline { get; init; } = [];
+
+    /// <summary>A line that counts the resources that change, and a line for each. Empty if none changes.</summary>
+    public string ResourceChanges { get; init => field = value == InfraPlan.NoChange ? "" : value; } = "";
+
     public bool PushesImage { get; init; }
 
     /// <summary>The changes that Pulumi would make, or null if they could not be previewed.</summary>

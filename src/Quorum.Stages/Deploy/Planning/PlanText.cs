@@ -8,6 +8,9 @@ namespace Quorum.Deploy.Planning;
 /// <param name="subject">The cluster's name and the commit, for the headline.</param>
 internal sealed class PlanText(DeploymentPlan plan, string subject)
 {
+    /// <summary>The length of the short plan, without its warnings and removals.</summary>
+    private const int ShortFormLines = 20;
+
     public string Headline => $"{subject}: Deploy would {Verdict}";
 
     private string Verdict => plan switch
@@ -57,10 +60,22 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         }
     }
 
-    /// <summary>Returns the short form of the plan: its headline, its warnings, and the checks that could not be run.</summary>
+    private List<string> WarningsAndNotes => [.. OpeningLines.Union(plan.Notes.Where(note => note.Length > 0))];
+
+    private IEnumerable<string> OutlineLines
+    {
+        get
+        {
+            // The headline, the note on the comparison and the closing line need room too.
+            var room = ShortFormLines - DetailLines.Count() - (plan.ComparisonNote is null ? 2 : 3);
+            return plan is { Effects: [_, ..], Outline: { } outline } ? outline.Lines(room, WarningsAndNotes) : [];
+        }
+    }
+
+    /// <summary>Returns the short form of the plan: its headline, its warnings, the checks that could not run, and what changes.</summary>
     public string ShortForm()
     {
-        var lines = OpeningLines.Union(plan.Notes.Where(note => note.Length > 0));
+        var lines = WarningsAndNotes.Concat(OutlineLines);
         return string.Join('\n', lines.Append($"To see the complete plan: {Advice.Rerun.With("--verbosity", "verbose")}"));
     }
 
@@ -80,8 +95,12 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         foreach (var line in DetailLines) text.Append($"- {Markdown.Inline(line)}\n");
         if (plan.ComparisonNote is not null) text.Append($"\n{Markdown.Inline(plan.ComparisonNote)}\n");
 
-        // Collapse a refused plan, so that it does not push the reasons for the refusal off the screen.
-        text.Append($"\n<details{(plan.Refusal is null ? " open" : "")}><summary>The complete plan</summary>\n\n");
+        var shortForm = WarningsAndNotes.Except(OpeningLines).Concat(OutlineLines).ToList();
+        if (plan.Outline is not null && shortForm.Count > 0) text.Append($"\n{Markdown.Block(string.Join('\n', shortForm))}\n");
+
+        // Collapse the complete plan, so that it does not push the changes or the reasons for a refusal off the screen.
+        var isOpen = plan is { Refusal: null, Outline: null };
+        text.Append($"\n<details{(isOpen ? " open" : "")}><summary>The complete plan</summary>\n\n");
         foreach (var (title, section) in Sections) text.Append($"### {title}\n\n{Markdown.Block(section)}\n");
         return text.Append($"{Markdown.Block(plan.Mermaid, "mermaid")}\n</details>\n\n").ToString();
     }

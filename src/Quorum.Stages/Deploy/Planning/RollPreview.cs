@@ -38,6 +38,11 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
 
     private const string RenewalReason = "to renew the certificates";
 
+    private const int MaxSlotsNamed = 4;
+
+    /// <summary>The lines for the short plan: the order of the restarts and their duration, without the reason for each step.</summary>
+    public IReadOnlyList<string> Outline { get => field ?? PlanOutline.LinesOf(Text); private init; }
+
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
@@ -92,9 +97,11 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
 
         var names = slotsToReplace.ConvertAll(slot => slot.Name);
         var precedingText = HasSteps || RollbackWarning is not null ? Text : "";
+        var spotLine = $"restart {Words.List(names)} on new instances, {SpotRoll.Reason}";
         return this with
         {
-            Text = $"{precedingText}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
+            Text = $"{precedingText}{spotLine}\n",
+            Outline = [.. Outline, spotLine],
             HasSteps = true,
             Refusal = Refusal ?? await DuplicateVolumeRefusalAsync(context, names, cancellation),
             Restarts = [.. Restarts, .. SlotNote.ForEachSlot(names, SpotRoll.Reason)],
@@ -157,7 +164,8 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         ];
 
         var text = Describe(roll, changes);
-        foreach (var line in expiries?.PlanLines(restartsSlots: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
+        List<string> certificateLines = [.. expiries?.PlanLines(restartsSlots: roll is { NothingToDo: false }) ?? []];
+        foreach (var line in certificateLines) text += $"{line}\n";
         var oldInstancesNote = slotsToResize.Count == 0 ? await cluster.Site.DescribeOldInstancesAsync(cancellation) : "";
         if (oldInstancesNote.Length > 0) text += $"{oldInstancesNote}\n";
 
@@ -195,6 +203,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         return new(text, hasSteps, cluster, refusal)
         {
             Restarts = restarts,
+            Outline = [.. OrderAndTime(roll), .. changes.Select(change => $"step: {change}"), .. certificateLines],
             Notes = [oldInstancesNote, roll?.SkippedRules ?? ""],
             HaltReason = keepsShape ? roll?.Halt : null,
             WaitReason = roll?.Steps.FirstOrDefault(step => step.TakesDown)?.Blocked,
@@ -225,6 +234,18 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         var wantsOwnCertificate = context.Settings.Infra.HttpsCertificate.Length > 0;
         var tls = await context.Store.ReadTlsAsync(cancellation);
         return tls is not null && wantsOwnCertificate != (tls.Https is not null);
+    }
+
+    private static IEnumerable<string> OrderAndTime(RollPlan? roll)
+    {
+        if (roll is not { NothingToDo: false }) yield break;
+
+        var sets = roll.Steps.Select(step => $"{(step.TakesDown ? "" : step.What)} {Words.List(step.Slots, MaxSlotsNamed)}".Trim());
+        yield return $"order: {string.Join("; then ", sets)}";
+        if (roll.Forecast is not { } forecast) yield break;
+
+        var basis = forecast.Source == ForecastSource.Assumed ? "a default estimate" : "measured in an earlier roll";
+        yield return $"time: {forecast.Short} for these restarts ({basis})";
     }
 
     private static string Describe(RollPlan? roll, List<string> changes)

@@ -28,27 +28,40 @@ internal static class Bill
     /// </summary>
     public static string RenderChange(ResourceGraph before, ResourceGraph after, Prices prices)
     {
-        var oldItems = BilledItems.Of(before);
-        var newItems = BilledItems.Of(after);
-        var changes = Difference(oldItems, newItems)
-            .OrderByDescending(item => Math.Abs(item.Cost(prices) ?? decimal.MaxValue))
-            .ToList();
+        var changes = ChangesBetween(before, after, prices);
         if (changes.Count == 0) return "";
 
         var text = new StringBuilder();
         foreach (var item in changes) text.Append(ChangeLine(item, prices));
-
-        var pricedChanges = changes.Where(item => item.Cost(prices) is not null).ToList();
-        var totalChangeText = pricedChanges.Count == 0
-            ? "an unknown amount"
-            : Prices.FormatChange(Sum(pricedChanges, prices)) + UnpricedNote(changes, prices);
-        var totals = $"from {Total(oldItems, prices)} to {Total(newItems, prices)}";
-        text.Append($"Total change: {totalChangeText}; {totals} in {prices.Region}.\n");
+        text.Append($"Total change: {Summary(before, after, prices)}.\n");
 
         var removesVolume = before.OfType("aws:ebs/volume:Volume").Any(volume => after.ByUrn(volume.Urn) is null);
         if (removesVolume) text.Append("The volume of a removed slot is billed until you delete it.\n");
         return text.ToString();
     }
+
+    /// <summary>Returns the monthly cost and its change in one line.</summary>
+    /// <param name="before">Null if the present cost is unknown.</param>
+    public static string Summary(ResourceGraph? before, ResourceGraph after, Prices prices)
+    {
+        var total = Total(BilledItems.Of(after), prices);
+        if (before is null) return $"{total} a month in {prices.Region} after this deployment";
+
+        var changes = ChangesBetween(before, after, prices);
+        if (changes.Count == 0) return $"unchanged, {total} a month in {prices.Region}";
+
+        var pricedChanges = changes.Where(item => item.Cost(prices) is not null).ToList();
+        var totalChangeText = pricedChanges.Count == 0
+            ? "an unknown amount"
+            : Prices.FormatChange(Sum(pricedChanges, prices)) + UnpricedNote(changes, prices);
+        return $"{totalChangeText}; from {Total(BilledItems.Of(before), prices)} to {total} in {prices.Region}";
+    }
+
+    private static List<BilledItem> ChangesBetween(ResourceGraph before, ResourceGraph after, Prices prices) =>
+    [
+        .. Difference(BilledItems.Of(before), BilledItems.Of(after))
+            .OrderByDescending(item => Math.Abs(item.Cost(prices) ?? decimal.MaxValue)),
+    ];
 
     public static string Notes(ResourceGraph graph, Prices prices) =>
         $"Prices: on demand, before tax, from {prices.Source}.\n"

@@ -61,6 +61,8 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     internal IEnumerable<string> PolicyWarnings =>
         Findings.Select(finding => $"Infrastructure warning: {finding}. Check your InfraOptions and any code that you added in infra/.");
 
+    internal string CostLine => $"cost: {Bill.Summary(Before, BilledGraph, Prices)}";
+
     private ResourceGraph? Before { get; init; }
 
     private string PriceChange => Bill.RenderChange(Before ?? BilledGraph, BilledGraph, Prices);
