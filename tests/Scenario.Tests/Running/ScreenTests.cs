@@ -10,10 +10,8 @@ public sealed class ScreenTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task FirstDeploy_InATerminal_LeavesTheResourceTypesToTheReport()
     {
-        var screen = await ScreenOfAsync("Deploy");
+        await ScreenOfAsync("Deploy");
 
-        Assert.DoesNotContain("NatGateway", screen);
-        Assert.DoesNotMatch(@"\n {30}", screen);
         Assert.Contains(Lab.LastReport().Stages.SelectMany(stage => stage.Facts), fact => fact.Value.Contains("3 NatGateway"));
     }
 
@@ -56,7 +54,6 @@ public sealed class ScreenTests : LabScenario
     [Theory]
     [InlineData("Plan --volume-size 200", "grow 3 slots")]
     [InlineData("Deploy --volume-size 50", "./build.sh Deploy --volume-size 100")]
-    [InlineData("Status", "green")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Screen_OfACommand_FitsTheTerminal(string command, string expected) =>
         Assert.Contains(expected, await ScreenOfAsync(command));

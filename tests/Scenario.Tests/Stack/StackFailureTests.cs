@@ -338,6 +338,18 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
     }
 
     [Fact]
+    public async Task Plan_ThatASafetyCheckRefuses_BlamesNeitherPulumiNorALocalStep()
+    {
+        using var aws = (FakeAwsAccount)(await BeginAsync())!;
+        Assert.DoesNotContain("LocalUp", (await Lab.MustAsync(Provision)).Output);
+
+        var plan = await Lab.RunAsync("Plan --volume-size 10");
+
+        Assert.Matches("The changes are not listed. .*volume", plan.Output);
+        Assert.DoesNotMatch("LocalUp|did not complete", plan.Output);
+    }
+
+    [Fact]
     public async Task Plan_OfAStack_ExportsItOnce()
     {
         using var aws = (FakeAwsAccount)(await BeginAsync())!;

@@ -42,6 +42,20 @@ public sealed class ForeignChangeTests : CompanyScenario
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Tag_AddedByOthers_IsNamedByThePlanAndByOneDeployment()
+    {
+        foreach (var resource in TaggedResources) ChangeOutsideStack(resource, AddForeignTag);
+
+        Assert.Equal(1, await MentionsAsync("Plan"));
+        Assert.Equal(1, await MentionsAsync("ProvisionInfra"));
+        Assert.Equal(0, await MentionsAsync("ProvisionInfra"));
+
+        async Task<int> MentionsAsync(string command) =>
+            (await Lab.RunAsync([command], new() { IsPlainLog = true })).Output.AsSpan().Count($"deployments ignore {ForeignTagKey}");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_ThatTheTeamTakesOverFromAnotherTool_GetsTheTeamsValue()
     {
         ChangeOutsideStack(LiveResource("es-a1-data"), inputs => inputs["tags"]!["Owner"] = "unknown");
