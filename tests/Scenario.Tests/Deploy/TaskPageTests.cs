@@ -17,7 +17,7 @@ public sealed class TaskPageTests : LabScenario
     private async Task<(bool, string)> RunAsync(string line)
     {
         string[] arguments = [.. PrintedAdvice.SplitArguments(line).Select(word => word.Trim('"'))];
-        var run = await Lab.RunAsync(arguments, new() { IsPlainLog = true });
+        var run = await Lab.RunAsync(arguments, new() { IsPlainLog = arguments[0] == "Plan" });
         return (run.Succeeded, run.Output);
     }
 }
