@@ -128,7 +128,7 @@ public sealed class PlantedSecretTests : LabScenario
 
         var status = await Lab.RunAsync("Status");
 
-        Assert.Contains("echo http://[redacted]@proxy.test", status.Output);
+        Assert.Contains("bootCommands=[redacted]", status.Output);
         Assert.DoesNotContain(Secret, status.Output);
     }
 
