@@ -40,7 +40,7 @@ internal sealed class ClusterStack : IDisposable
 
     public StackState State { get; private set; } = StackState.Missing;
 
-    public StackClients Clients => field ??= _access.Clients?.Invoke() ?? StackClients.Of(_ownClients = new(Settings));
+    public StackClients Clients => field ??= _access.Clients?.Invoke() ?? StackClients.Of(_ownClients = new(Settings, _access.Clock));
 
     /// <summary>Caches the Pulumi state during one Quorum command. Null on the embedded AWS, where reading the state is cheap.</summary>
     private Facts? Facts => Settings.Cloud == CloudKind.Aws ? Clients.Facts : null;

@@ -8,7 +8,7 @@ public sealed class PrerequisiteTests
     private const string Guide = "docs/getting-started/getting-to-aws.md";
 
     /// <summary>Commands that need no installation, because the shell or the checkout provides them.</summary>
-    private static readonly string[] PreinstalledTools = ["eval"];
+    private static readonly string[] PreinstalledTools = ["export", "unset"];
 
     [Fact]
     public void Tools_OfTheGuide_AreAllThatItsCommandsRun()
