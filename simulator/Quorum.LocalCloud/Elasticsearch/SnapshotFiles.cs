@@ -163,7 +163,7 @@ public sealed class SnapshotFiles(
     internal bool IsDisabled(ElasticsearchNode node, SnapshotRepository repository) =>
         repository.Snapshots.Count > 0
         && Folder(node, repository) is not null
-        && !repository.Snapshots.Exists(snapshot => File.Exists(PathOf(node, repository, snapshot) + InfoExtension));
+        && !repository.Snapshots.Exists(snapshot => File.Exists(PathOf(node, repository, snapshot)));
 
     internal void RequireEnabled(ElasticsearchNode node, SnapshotRepository repository)
     {

@@ -121,7 +121,7 @@ public sealed class ClusterFolderTests : LabScenario
         Assert.Equal(HttpStatusCode.BadRequest, (await http.DeleteAsync("/_ilm/policy/month")).StatusCode);
         foreach (var (path, body, reason) in new[]
         {
-            ("/_index_template/a", """{"index_patterns":"shop-*"}""", "have the same priority [0]"),
+            ("/_index_template/a", """{"index_patterns":"shop-*","priority":2}""", "have the same priority [2]"),
             ("/_index_template/a", """{"index_patterns":"a","composed_of":["no"]}""", "component templates [no] that do not exist"),
             ("/_component_template/a", """{"template":{"settings":{"foo":1}}}""", "unknown setting [index.foo]"),
             ("/_ingest/pipeline/a", """{"processors":[{"no":{}}]}""", "No processor type exists with name [no]"),
