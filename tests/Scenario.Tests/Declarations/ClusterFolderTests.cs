@@ -154,7 +154,7 @@ public sealed class ClusterFolderTests : LabScenario
 
     private async Task ChangedTemplateRemovedPolicyAndHandMadeRoleAsync()
     {
-        Write(EventsFile, _page.Files[EventsFile].Replace(": 2", ": 3"));
+        Write(EventsFile, _page.Files[EventsFile].Replace("shards\": 2", "shards\": 3"));
         File.Delete(Lab.PathOf("cluster/slm/noon.yml"));
         File.Delete(Lab.PathOf("cluster/ilm/month.json"));
         await PutAsync("/_security/role/intern", """{"cluster":["monitor"]}""");

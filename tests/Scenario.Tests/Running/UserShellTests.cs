@@ -7,18 +7,18 @@ namespace Quorum.Scenarios.Running;
 public sealed class UserShellTests : LabScenario
 {
     [Theory]
-    [InlineData("posix", "./build.sh", """'tags={"team":"a b"}'""")]
-    [InlineData("powershell", @".\build.ps1", """'tags={"team":"a b"}'""")]
-    [InlineData("cmd", @".\build.cmd", @"""tags={""""team"""":""""a b""""}""")]
-    public async Task Refusal_InAnyShell_RepeatsTheCommandOnOneLineAndStoresItForBash(string shell, string script, string tags)
+    [InlineData("posix", "./build.sh", """'PAIRS;tags={"team":"a b"}'""")]
+    [InlineData("powershell", @".\build.ps1", """'PAIRS;tags={"team":"a b"}'""")]
+    [InlineData("cmd", @".\build.cmd", @"""PAIRS;tags={""""team"""":""""a b""""}""")]
+    public async Task Refusal_InAnyShell_RepeatsTheCommandOnOneLineAndStoresItForBash(string shell, string script, string quoted)
     {
-        const string options = "--infra-options natGateways=one containerInsights=false";
-        string[] arguments = ["ProvisionInfra", "--volume-size", "50", .. options.Split(' '), """tags={"team":"a b"}"""];
+        const string pairs = "natGateways=one;containerInsights=false", command = "ProvisionInfra --volume-size 100 --infra-options";
+        string[] arguments = ["ProvisionInfra", "--volume-size", "50", "--infra-options", .. pairs.Split(';'), """tags={"team":"a b"}"""];
 
         var run = await Lab.RunAsync(arguments, new() { Columns = 80, Variables = { [ShellSyntax.Variable] = shell } });
 
-        Assert.Contains($"{script} ProvisionInfra --volume-size 100 {options} {tags}", run.Output);
+        Assert.Contains($"{script} {command} {quoted.Replace("PAIRS", pairs)}", run.Output);
         var stored = new ArtifactStore(Lab.Settings.ArtifactsFolder, new()).Load("ProvisionInfra")!;
-        Assert.Contains($$"""./build.sh ProvisionInfra --volume-size 100 {{options}} 'tags={"team":"a b"}'""", string.Concat(stored.Next));
+        Assert.Contains($$"""./build.sh {{command}} '{{pairs}};tags={"team":"a b"}'""", string.Concat(stored.Next));
     }
 }
