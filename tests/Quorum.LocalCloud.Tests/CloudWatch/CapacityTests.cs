@@ -51,7 +51,7 @@ public sealed class CapacityTests : IAsyncLifetime
     [Trait(Testing.Tier.Name, Testing.Tier.Scheduled)]
     public async Task DiskSpace_FromTheFirstDayToAFillingDisk_IsReportedAndFailsNothing()
     {
-        await new Deployment(_settings, SystemClock.Instance, _ => { }).RunAsync(new SynchronousProgress<StageProgress>(_ => { }), default);
+        await LocalDeployment.RunAsync(_settings);
         Assert.Matches(
             "hot tier disks: 0 % used; no forecast: 2 days of metrics are needed, but CloudWatch has (none|only 1 hour) from the last week",
             await StatusAsync());

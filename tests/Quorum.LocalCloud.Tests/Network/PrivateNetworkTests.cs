@@ -105,8 +105,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
         Assert.Matches("^quorum [0-9a-f]{32} 7 ", invocation.StandardOutputContent);
     }
 
-    private static Task DeployAsync(QuorumSettings settings) =>
-        new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(new SynchronousProgress<StageProgress>(_ => { }), default);
+    private static Task DeployAsync(QuorumSettings settings) => LocalDeployment.RunAsync(settings);
 
     private async Task<(QuorumSettings Settings, List<IPEndPoint> Addresses)> StartAsync()
     {

@@ -1,7 +1,9 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
+using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 using Spectre.Console;
@@ -134,7 +136,8 @@ public sealed class ImageSourceTests : IDisposable
     {
         using var context = new StageContext(_folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings, SystemClock.Instance);
 
-        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImage(context).PreviewAsync(CancellationToken.None));
+        var error = await Assert.ThrowsAsync<StageException>(
+            () => new SingleRun(context) { DryRun = true }.RunAsync(new BuildImageCommand(), CancellationToken.None));
 
         Assert.Contains("without a master", error.Message);
     }

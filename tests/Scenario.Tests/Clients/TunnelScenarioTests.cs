@@ -2,13 +2,17 @@ using System.Diagnostics;
 using Amazon.Runtime;
 using Quorum.Aws;
 using Quorum.Cluster;
+using Quorum.Deploy;
 using Quorum.Foundation;
 using Quorum.GitHub;
+using Quorum.Hosting;
 using Quorum.Images;
 using Quorum.Inspection;
 using Quorum.Pipeline;
+using Quorum.Restore;
 using Quorum.Scenarios.Restore;
 using Quorum.Settings;
+using Quorum.Smoke;
 using Quorum.Snapshots;
 
 namespace Quorum.Scenarios.Clients;
@@ -48,10 +52,10 @@ public sealed class TunnelScenarioTests : LabScenario
         var restored = await RunWithTunnelKillsAsync(settings, async (context, progress) =>
         {
             var cluster = await context.ReadClusterAsync(default);
-            await new Snapshot(context, cluster).RunAsync(Lab.SilentProgress, default);
+            await new SingleRun(context, cluster).RunAsync(new SnapshotCommand(false), default);
             await ConnectAsync(context, cluster);
             var request = RestoreRequest.Read(null, "books", null, "restored-", null);
-            return await new RestoreData(context, cluster, request, say: _ => { }).RunAsync(progress, default);
+            return await new SingleRun(context, cluster) { Display = new(progress) }.RunAsync(RestoreDataCommand.For(request), default);
         });
         Assert.EndsWith("1 index with the original's checksum", restored.Summary);
 
@@ -65,7 +69,8 @@ public sealed class TunnelScenarioTests : LabScenario
     {
         using var disconnect = new CancellationTokenSource();
         var (port, portOpened) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var connected = new Connect(context, cluster, $"{port}", null, say: _ => portOpened.TrySetResult()).RunAsync(disconnect.Token);
+        var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => portOpened.TrySetResult() } };
+        var connected = run.RunAsync(new ConnectCommand($"{port}", null), disconnect.Token);
         await await Task.WhenAny(portOpened.Task, connected);
         using var client = new System.Net.Sockets.TcpClient("127.0.0.1", port);
         await using var tls = new System.Net.Security.SslStream(client.GetStream());
@@ -117,8 +122,10 @@ public sealed class TunnelScenarioTests : LabScenario
         _role ??= await AssumeDeployRoleAsync(administrator);
         return await RunWithTunnelKillsAsync(settings, async (context, progress) =>
         {
-            var rolled = (await new RollService(context, new(context, infra), pushed).RunAsync(progress, default)).Value;
-            await new SmokeTestCluster(context, rolled.After!, pushed.Digest).RunAsync(Lab.SilentProgress, default);
+            var roll = new SingleRun(context, new(context, infra)) { Display = new(progress), Results = { Pushed = pushed } };
+            var (_, rolled) = await roll.RunAsync(new RollServiceCommand(), results => results.Of<RolledCluster>(), default);
+            var smokeTest = new SmokeTestClusterCommand(context.Settings.Root, Since: null, context.Settings.WriteProbe);
+            await new SingleRun(context, rolled.After) { Results = { Pushed = pushed } }.RunAsync(smokeTest, default);
             return rolled;
         });
     }

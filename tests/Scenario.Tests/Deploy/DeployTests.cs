@@ -1,7 +1,10 @@
 using System.Net.Http.Json;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
+using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Images;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Registry;
@@ -186,7 +189,8 @@ public sealed class DeployTests : LabScenario
         // The check before the roll would find it out as well; an image can also be gone later, or for the instances alone.
         var missing = new PushedImage($"127.0.0.1:{Lab.Settings.LocalPort}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}");
         var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.OnClusterAsync(
-            (context, cluster) => new RollService(context, cluster, missing).RunAsync(Lab.SilentProgress, default),
+            (context, cluster) => new SingleRun(context, cluster) { Results = { Pushed = missing } }
+                .RunAsync(new RollServiceCommand(), default),
             Lab.Settings with { SkipRules = ["image"] }));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Verify", ended.WayOut, StringComparison.Ordinal);

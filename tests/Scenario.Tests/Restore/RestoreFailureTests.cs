@@ -3,7 +3,9 @@ using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Pipeline;
+using Quorum.Restore;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Repair;
 
@@ -94,7 +96,8 @@ public sealed class RestoreFailureTests : LabScenario
             if (step is { Item: "verification", Detail: Lab.Books }) throw new OperationCanceledException();
         });
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.OnClusterAsync(
-            (context, cluster) => new RestoreData(context, cluster, request, say: _ => { }).RunAsync(cancelAtLastCheck, default)));
+            (context, cluster) => new SingleRun(context, cluster) { Display = new(cancelAtLastCheck) }
+                .RunAsync(RestoreDataCommand.For(request), default)));
         await Lab.CreateIndexAsync("maps");
         await Lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"indices":["books","films","maps"],"alias":"shelf"}}]}""");
 

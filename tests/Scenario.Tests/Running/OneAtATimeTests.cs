@@ -2,9 +2,12 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
+using Quorum.Drills;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Pipeline;
 using Quorum.Rollout;
+using Quorum.Rotation;
 
 namespace Quorum.Scenarios.Running;
 
@@ -53,9 +56,8 @@ public sealed class OneAtATimeTests : LabScenario
         Assert.Equal(before, await StateAsync());
         Assert.IsType<RollLockedException>(refusal);
 
-        async Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => target == "Drill"
-            ? (await new Drill(context, "node", null).RunAsync(cluster, Lab.SilentProgress, default)).Outcome
-            : (await new RotateSecrets(context, cluster).RunAsync(Lab.SilentProgress, default)).Outcome;
+        Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => new SingleRun(context, cluster)
+            .RunAsync(target == "Drill" ? new DrillCommand("node", null, WriteProbe: true) : new RotateSecretsCommand(), default);
     }
 
     [Fact]

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Amazon.ECR.Model;
 using Docker.DotNet.Models;
+using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Images;
 using Quorum.Local;
 using Quorum.Pipeline;
@@ -36,6 +38,9 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
             await engine.Client.Images.DeleteImageAsync(name, new ImageDeleteParameters { Force = true }, CancellationToken.None);
     }
 
+    private Task<StageRun<BuiltImage>> RunBuildImageAsync(StageContext stage) =>
+        new SingleRun(stage) { Display = new(Progress) }.RunAsync(new BuildImageCommand(), results => results.Built, Cancellation);
+
     private async Task<QuorumSettings> StartAsync(bool docker, string platform = "linux/amd64")
     {
         // No machine has a base image for both platforms, but without commands to run an empty one is enough. COPY comes first, because
@@ -57,7 +62,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<BuiltImage> BuildAsync(StageResult expected)
     {
-        var (outcome, built) = await new BuildImage(context!).RunAsync(Progress, Cancellation);
+        var (outcome, built) = await RunBuildImageAsync(context!);
         Assert.Equal(expected, outcome.Result);
         if (built.Digest is null && built.Packed is null)
             left.AddRange(built.Parts.SelectMany(part => new[] { part.Name, $"127.0.0.1:{context!.Settings.LocalPort}/{part.Name}" }));
@@ -66,7 +71,8 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<(StageOutcome Outcome, PushedImage Image)> PushAsync(BuiltImage built)
     {
-        var (outcome, image) = await new PushToEcr(context!, built).RunAsync(Progress, Cancellation);
+        var run = new SingleRun(context!) { Display = new(Progress), Results = { Built = built } };
+        var (outcome, image) = await run.RunAsync(new PushToEcrCommand(), results => results.Pushed, Cancellation);
         return (outcome, image);
     }
 
@@ -176,7 +182,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     public async Task Push_ManyImagesAfterADeployment_KeepsTheOneThatRuns()
     {
         var settings = await StartAsync(docker: false);
-        await new Deployment(settings, SystemClock.Instance, _ => { }).RunAsync(Progress, Cancellation);
+        await LocalDeployment.RunAsync(settings, Progress, Cancellation);
         var tags = new List<string> { (await BuildAsync(StageResult.Unchanged)).Tag };
 
         while (tags.Count < ImageRetention.KeptUnused + 3)
@@ -194,10 +200,10 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         // A version that is older than the one that runs is refused before anything is built, unless it is allowed by name.
         var older = settings with { ElasticsearchVersion = "8.16.6", BaseImage = "quorum.test/elasticsearch:8.16.6" };
         using var refused = new StageContext(older, SystemClock.Instance);
-        var error = await Assert.ThrowsAsync<StageException>(() => new BuildImage(refused).RunAsync(Progress, Cancellation));
+        var error = await Assert.ThrowsAsync<StageException>(() => RunBuildImageAsync(refused));
         Assert.Contains("8.17.2 → 8.16.6", error.Message);
         using var allowed = new StageContext(older with { AllowVersions = ["downgrade"] }, SystemClock.Instance);
-        var (outcome, _) = await new BuildImage(allowed).RunAsync(Progress, Cancellation);
+        var (outcome, _) = await RunBuildImageAsync(allowed);
         Assert.Contains(KeyValuePair.Create("upgrade", "8.17.2 → 8.16.6, explicitly allowed: downgrade"), outcome.Facts);
     }
 }

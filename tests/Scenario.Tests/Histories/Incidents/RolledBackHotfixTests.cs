@@ -3,7 +3,7 @@ namespace Quorum.Scenarios.Histories.Incidents;
 /// <summary>Tests the pushes to the main branch that follow the rollback of a hotfix.</summary>
 public sealed class RolledBackHotfixTests : IncidentScenario
 {
-    private const string InEffect = "rolled back from";
+    private const string InEffect = "the nodes were rolled back";
     private const string Secret = "Keystore --keystore-setting xpack.notification.slack.account.ops.secure_url";
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class RolledBackHotfixTests : IncidentScenario
         var merge = await DeployAsync(LengthenTheQueue);
 
         Assert.Equal("", await ActualValueAsync(Aspect.Queue));
-        Assert.Matches($"warning: the nodes were {InEffect}.*{Aspect.Queue}", merge);
+        Assert.Matches($"warning: .*{InEffect}.*{Aspect.Queue}", merge);
     }
 
     [Theory]

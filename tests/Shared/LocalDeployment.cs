@@ -1,0 +1,30 @@
+using Quorum.Deploy;
+using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Local;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Smoke;
+
+namespace Quorum.Testing;
+
+/// <summary>Deploys a cluster for the test projects that do not have the lab, and so cannot run a command line.</summary>
+internal static class LocalDeployment
+{
+    public static async Task RunAsync(
+        QuorumSettings settings, IProgress<StageProgress>? progress = null, CancellationToken cancellation = default)
+    {
+        Command[] stages =
+        [
+            new LocalUpCommand(),
+            new BuildImageCommand(),
+            new PushToEcrCommand(),
+            new ProvisionInfraCommand(),
+            new RollServiceCommand(),
+            new SmokeTestClusterCommand(settings.Root, Since: null, settings.WriteProbe),
+        ];
+
+        await using var runner = new CommandRunner(settings, SystemClock.Instance, stages, new ProgramDisplay(progress));
+        foreach (var stage in stages) await runner.RunAsync(stage, cancellation);
+    }
+}
