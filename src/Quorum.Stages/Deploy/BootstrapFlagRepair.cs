@@ -5,7 +5,6 @@ using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Stack.Company;
 

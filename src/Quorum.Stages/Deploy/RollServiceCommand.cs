@@ -6,7 +6,6 @@ using Quorum.History;
 using Quorum.Images;
 using Quorum.Kibana;
 using Quorum.Local;
-using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Running;
 using Quorum.Running.Unfinished;

@@ -7,7 +7,6 @@ using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 using Quorum.Registry;
-using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Stack.Graph;

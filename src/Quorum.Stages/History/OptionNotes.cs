@@ -1,7 +1,6 @@
 using System.Globalization;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
-using Quorum.Input.Settings;
 using Quorum.Settings;
 
 namespace Quorum.History;

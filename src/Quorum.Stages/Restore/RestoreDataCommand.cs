@@ -10,7 +10,6 @@ using Quorum.Kibana;
 using Quorum.Moving;
 using Quorum.Pipeline;
 using Quorum.Roll;
-using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Running.Unfinished;
 using Quorum.Secrets;

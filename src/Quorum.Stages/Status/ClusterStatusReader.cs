@@ -4,7 +4,6 @@ using Quorum.Clients.Aws;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Input.Settings;
 using Quorum.Kibana;
 using Quorum.Pipeline;

@@ -9,7 +9,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
-using Quorum.Foundation;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Smoke;
 

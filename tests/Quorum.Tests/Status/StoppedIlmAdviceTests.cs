@@ -1,4 +1,3 @@
-using Quorum.Elasticsearch;
 using Quorum.Rollout;
 using Quorum.Status.Checks;
 using Quorum.Tests.Smoke;
