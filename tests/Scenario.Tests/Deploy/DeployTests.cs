@@ -6,7 +6,6 @@ using Quorum.Foundation;
 using Quorum.Hosting;
 using Quorum.Images;
 using Quorum.Local;
-using Quorum.Pipeline;
 using Quorum.Registry;
 using Quorum.Roll;
 
