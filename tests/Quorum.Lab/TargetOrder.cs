@@ -26,10 +26,20 @@ internal static class TargetOrder
 
     private static object CreateTargets()
     {
-        // Nuke would otherwise read the test runner's arguments as its own.
-        EngineInput.PassToNuke(new BuildInput(ProcessRun.Repository, [], new Dictionary<string, string>(), []));
+        StartNuke();
         var create = Call("ExecutableTargetFactory", "CreateAll").MakeGenericMethod(typeof(LabBuild));
         return create.Invoke(null, [new LabBuild(), Array.Empty<Expression<Func<LabBuild, Target>>>()])!;
+    }
+
+    private static void StartNuke()
+    {
+        // Nuke refuses to start in a program that declares no build, but it accepts an unknown program.
+        var program = Assembly.GetEntryAssembly();
+        Assembly.SetEntryAssembly(null);
+
+        // Nuke would otherwise read the test runner's arguments as its own.
+        EngineInput.PassToNuke(new BuildInput(ProcessRun.Repository, [], new Dictionary<string, string>(), []));
+        Assembly.SetEntryAssembly(program);
     }
 
     private static MethodInfo Call(string type, string method) =>
