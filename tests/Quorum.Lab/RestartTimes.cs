@@ -14,6 +14,15 @@ internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> 
 
     public IEnumerable<double> Seconds => PhaseBoundaries.Zip(PhaseBoundaries.Skip(1), (from, to) => (to - from).TotalSeconds);
 
+    /// <returns>A text such as "1.5 s into the stop of es-a1", or null if the time is not within this restart.</returns>
+    public string? StepAt(DateTimeOffset time)
+    {
+        if (time < PhaseBoundaries[0] || time >= PhaseBoundaries[^1]) return null;
+
+        var phase = PhaseBoundaries.Count(boundary => boundary <= time) - 1;
+        return $"{(time - PhaseBoundaries[phase]).TotalSeconds:0.0} s into the {Phases[phase]} of {Slots}";
+    }
+
     /// <param name="processStartTimes">When each slot's new process started.</param>
     internal static IReadOnlyList<RestartTimes> Of(
         IReadOnlyList<JournalEntry> journal, IReadOnlyDictionary<string, DateTimeOffset> processStartTimes)

@@ -31,23 +31,28 @@ internal sealed class ManualMove(Lab lab, OldNode old, PlainClient newCluster, M
     /// <summary>Restores the previous snapshot before the pause. Elasticsearch then reuses the files of the closed index.</summary>
     public async Task<double> RestoreChangesAsync()
     {
-        await DeleteIndicesAsync(newCluster);
-        await RestoreAsync(move.PreviousSnapshot, AllIndices);
-        await newCluster.SendAsync("POST", $"/{move.ChangedIndex}/_close");
-        await UntilGreenAsync();
+        await CloseChangedIndexAsync();
+        await RestoreAsync(move.PreviousSnapshot, move.ChangedIndex);
+        await CloseChangedIndexAsync();
         return await MeasurePauseAsync(move.ChangedIndex);
     }
 
-    public async Task CleanUpAsync()
+    public async Task CleanUpAsync(bool includesOldCluster)
     {
         await DeleteIndicesAsync(newCluster);
-        await DeleteIndicesAsync(old.Client);
+        if (includesOldCluster) await DeleteIndicesAsync(old.Client);
         await newCluster.SendAsync("DELETE", Repository);
+    }
+
+    private async Task CloseChangedIndexAsync()
+    {
+        await newCluster.SendAsync("POST", $"/{move.ChangedIndex}/_close");
+        await UntilGreenAsync();
     }
 
     private async Task<double> MeasurePauseAsync(string indices)
     {
-        var restoreSeconds = await Measurements.SecondsAsync(() => RestoreAsync(TimedMove.LastSnapshot, indices));
+        var restoreSeconds = await Measurements.SecondsAsync(() => RestoreAsync(move.LastSnapshot, indices));
 
         var expected = await CountAsync(old.Client);
         var restored = await CountAsync(newCluster);

@@ -8,7 +8,9 @@ internal static class Moves
 {
     private const string Heading = "Write pause when moving from 7.17 to 3 real nodes";
     private const string OldImage = "quorum.test/elasticsearch:7.17.29";
-    private const double TargetRatio = 0.2;
+    private const double TargetRatio = 2;
+
+    private static readonly TimeSpan PairLimit = TimeSpan.FromMinutes(15);
 
     public static async Task RunAsync(Measurements bench)
     {
@@ -22,22 +24,38 @@ internal static class Moves
         await using var old = new OldNode(lab);
         await old.StartAsync(OldImage);
         using var newCluster = await PlainClient.OpenAsync(lab, 0);
-        var move = new TimedMove(lab, old, newCluster);
+        using var requests = new RequestTimeline();
+        var move = new TimedMove(lab, old, newCluster) { OnPause = requests.Restart };
 
-        await CompareAsync("1,000,000 documents", await move.MoveLargeIndexAsync(), targetRatio: null);
-        await CompareAsync("300 indices, one changed", await move.MoveDailyIndicesAsync(), TargetRatio);
+        await move.FillLargeIndexAsync();
+        await CompareAsync("1,000,000 documents", move.MoveLargeIndexAsync);
+        await move.FillDailyIndicesAsync();
+        await CompareAsync("300 indices, one changed", move.MoveDailyIndicesAsync);
         bench.Texts["What the moves printed"] = lab.Transcript;
 
-        async Task CompareAsync(string label, MoveTimes quorumTimes, double? targetRatio)
+        async Task CompareAsync(string label, Func<Task<MoveTimes>> moveAsync)
         {
-            var manual = new ManualMove(lab, old, newCluster, quorumTimes);
-            await manual.RegisterRepositoryAsync();
-            var incremental = await manual.RestoreChangesAsync();
-            var full = await manual.RestoreEverythingAsync();
-            await manual.CleanUpAsync();
+            List<double> pauses = [], incremental = [], full = [];
+            for (var pair = 1; pair <= bench.Runs; pair++)
+            {
+                lab.BeginScenario(PairLimit);
+                var times = await moveAsync();
+                pauses.Add(times.PauseSeconds);
+                bench.Texts[$"{label}: the requests of last round {pair}; writes began at {times.PauseSeconds:0.00} s"] = requests.Text();
 
-            bench.Add(new(Heading, label, "s", [quorumTimes.PauseSeconds], "incremental restore", [incremental]));
-            bench.Add(new(Heading, label, "s", [quorumTimes.PauseSeconds], "full restore", [full]) { Aim = targetRatio * full });
+                var manual = new ManualMove(lab, old, newCluster, times);
+                await manual.RegisterRepositoryAsync();
+                incremental.Add(await manual.RestoreChangesAsync());
+                var isLastPair = pair == bench.Runs;
+                if (isLastPair) full.Add(await manual.RestoreEverythingAsync());
+                await manual.CleanUpAsync(includesOldCluster: isLastPair);
+                Console.Error.WriteLine($"pair {pair} of {bench.Runs}: {pauses[^1]:0.0} s against {incremental[^1]:0.0} s");
+            }
+
+            var ratios = pauses.Zip(incremental, (pause, peer) => pause / peer);
+            bench.Add(new(Heading, label, "s", pauses, "incremental restore", incremental));
+            bench.Add(new(Heading, label, "s", pauses, "full restore", full));
+            bench.Add(new(Heading, $"{label}: times as long, pair by pair", "×", [.. ratios]) { Aim = TargetRatio });
         }
     }
 }

@@ -1,3 +1,5 @@
+using Quorum.Rollout;
+
 namespace Quorum.Bench;
 
 /// <summary>
@@ -34,6 +36,7 @@ internal static class Rolls
 
             Console.Error.WriteLine($"pair {pair} of {bench.Runs}: {rolls[^1].Seconds:0} s against {scriptRuns[^1].Seconds:0} s");
             bench.Texts[$"Roll {pair}, then {Peer}, in seconds"] = $"{Timeline(rolls[^1])}\n\n{Timeline(scriptRuns[^1])}";
+            bench.Save(publish: false);
         }
         AddRows(bench, rolls, scriptRuns);
     }
@@ -44,12 +47,15 @@ internal static class Rolls
         bench.Add(new(Heading, "a roll", "s", rolls.ConvertAll(run => run.Seconds), Peer, scriptRuns.ConvertAll(run => run.Seconds)));
         bench.Add(new(Heading, SpeedupLabel, "×", [.. ratios]) { Aim = TargetSpeedup, MoreIsBetter = true });
         bench.Add(new(Heading, "total time with red health", "s", [RedSeconds(rolls)], Peer, [RedSeconds(scriptRuns)]) { Aim = 0 });
+        bench.Add(new(Heading, "longest wait of a client", "s", LongestWaits(rolls), Peer, LongestWaits(scriptRuns)));
         string[] parts = ["mean: drain", "mean: stop", "mean: start", "mean: join", "mean: recovery", "mean: the rest"];
         foreach (var (index, part) in parts.Index())
             bench.Add(new(Heading, part, "s", [MeanPhaseSeconds(rolls, index)], Peer, [MeanPhaseSeconds(scriptRuns, index)]));
     }
 
     private static double RedSeconds(List<RollMeasurement> runs) => runs.Sum(run => run.Proof.RedSeconds);
+
+    private static List<double> LongestWaits(List<RollMeasurement> runs) => runs.ConvertAll(run => run.Proof.LongestWait.TotalSeconds);
 
     private static double MeanPhaseSeconds(List<RollMeasurement> runs, int part) =>
         runs.Average(run => run.Sets.Sum(set => set.Seconds.ElementAt(part)));
@@ -58,7 +64,14 @@ internal static class Rolls
         Line($"{run.Seconds:0.0} in all", RestartTimes.Phases),
         .. run.Sets.Select(set => Line(set.Slots, set.Seconds.Select(seconds => $"{seconds:0.0}"))),
         run.Proof.Seen,
+        .. run.Proof.Gaps.OrderBy(gap => gap.From).Select(gap => WaitLine(run, gap)),
     ]);
+
+    private static string WaitLine(RollMeasurement run, TimelineGap wait)
+    {
+        var step = run.Sets.Select(set => set.StepAt(wait.From)).FirstOrDefault(step => step is not null) ?? "outside the restarts";
+        return $"{wait.Client} waited {wait.Length.TotalSeconds:0.0} s, from {step}; failed requests: {wait.Tries.Count}";
+    }
 
     private static string Line(string first, IEnumerable<string> cells) =>
         $"{first,-14}{string.Concat(cells.Select(cell => $"{cell,10}"))}";

@@ -21,8 +21,13 @@ internal static class MoveTests
         .. CreateTests("8.17.2", "8.17-9.5", firstSeed: 2000),
         // Bench checks and times the same move from 7.17 into 8.19.
         CreateTest("move-million-8.17-9.5", "a million documents move beside a writer, and each is as it was written",
-            lab => WithOldNodeAsync(
-                lab, "8.17.2", async (old, newCluster) => new((await new TimedMove(lab, old, newCluster).MoveLargeIndexAsync()).Observed))),
+            lab => WithOldNodeAsync(lab, "8.17.2", async (old, newCluster) =>
+            {
+                var move = new TimedMove(lab, old, newCluster);
+                await move.FillLargeIndexAsync();
+                await move.MoveLargeIndexAsync();
+                return new(await move.CheckLargeIndexAsync());
+            })),
     ];
 
     private static EndToEndTest[] CreateTests(string oldVersion, string versionPair, int firstSeed, string? expectedDeprecation = null) =>
