@@ -1,3 +1,4 @@
+using Quorum.Clients.Git;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Deploy;
@@ -24,6 +25,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private readonly IReadOnlyList<Command> _plan;
     private readonly IDisplay _display;
     private readonly WorkRecorder _workRecorder;
+    private readonly GitAnswers _gitAnswers;
     private readonly bool _ownsContext;
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _heldLock;
@@ -44,6 +46,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         _plan = plan;
         _display = display;
         _workRecorder = new(plan);
+        _gitAnswers = new(context.PlainClock);
 
         // Discard the cached configuration, because the context may be reused from an earlier run, and files may have changed since.
         context.RemoveSingleton<Configuration>();
@@ -134,6 +137,10 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (_ownsContext) Context.Say = output.Say;
         if (!_ownsContext || HasOtherTargets || !command.UsesFactCache) Context.Facts.Discard();
         Context.Facts.IsCaching = command.UsesFactCache;
+
+        var keepsTheCheckout = command is BuildImageCommand or { DeployTarget: not null } or { Effect: Effect.Reads };
+        if (HasOtherTargets || !keepsTheCheckout) _gitAnswers.Discard();
+        GitAnswers.Current.Value = keepsTheCheckout ? _gitAnswers : null;
 
         try
         {

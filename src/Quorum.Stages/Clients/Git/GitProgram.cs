@@ -13,8 +13,13 @@ internal static class GitProgram
     /// <returns>The output of git, or null if git failed or is not installed.</returns>
     public static string? Read(string folder, params string[] arguments)
     {
-        using var output = new MemoryStream();
-        return Run(folder, arguments, output) is { ExitCode: 0 } ? Encoding.UTF8.GetString(output.ToArray()).Trim() : null;
+        return GitAnswers.Current.Value is { } answers ? answers.GetOrRead(folder, arguments, Ask) : Ask();
+
+        string? Ask()
+        {
+            using var output = new MemoryStream();
+            return Run(folder, arguments, output) is { ExitCode: 0 } ? Encoding.UTF8.GetString(output.ToArray()).Trim() : null;
+        }
     }
 
     /// <summary>Returns the records that git prints for the option <c>-z</c>.</summary>
