@@ -2,6 +2,7 @@ using Quorum.Clients.Git;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Declarations;
+using Quorum.Declarations.Deploying;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 
@@ -50,6 +51,10 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
             .OfType<Divergence>()
             .ToList();
         if (divergences is []) return [];
+
+        // Applying the same definitions again cannot undo this checkout's own edits, so the cluster need not be read.
+        var isUnchanged = Deployed.Logins is null && Deployed.Definitions?.Content == ClusterDeclarations.HashOf(context.Desired.Declared);
+        if (isUnchanged && divergences.TrueForAll(divergence => divergence.IsFromOwnEdits)) return [];
 
         var removals = await new Removals(context).FindInDefinitionsAsync(cluster, cancellation);
         return [.. divergences.Select(ChangesFor), .. UndoneChanges(Deployed.Definitions, earlier => earlier.Definitions)];

@@ -15,6 +15,24 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
         Assert.Matches($"{EditedMarker}.*SlotsPerZone 1 → 2", scaleOutRun.Output);
     }
 
+    /// <summary>Through RunCommand, each further read is a command on the bastion.</summary>
+    [Fact, Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task UnchangedDeploy_AfterOwnEdits_ReadsTheDefinitionsNoMoreOftenThanAfterACommit()
+    {
+        var afterACommit = await CountReadsOfASecondDeployAsync();
+        Lab.Copy.Write("cluster/README.md", "An edit that is not committed.");
+
+        Assert.InRange(await CountReadsOfASecondDeployAsync(), 1, afterACommit);
+
+        async Task<int> CountReadsOfASecondDeployAsync()
+        {
+            await Lab.MustAsync("Deploy");
+            var exchanges = Lab.Conditions.Exchanges = [];
+            await Lab.MustAsync("Deploy");
+            return exchanges.Count(exchange => exchange is { Node: not null, Call: "GET /_cluster/settings" });
+        }
+    }
+
     [Theory, Trait(Tier.Name, Tier.Scheduled)]
     [InlineData("cluster/scripts/find.mustache", "find")]
     [InlineData(WordListFile, "words.txt")]
