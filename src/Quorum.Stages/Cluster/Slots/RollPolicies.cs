@@ -20,12 +20,9 @@ public static class RollPolicies
         RecheckBudget = TimeSpan.FromSeconds(30),
         UnreadPatience = TimeSpan.FromSeconds(10),
         StaleReadWindow = TimeSpan.FromSeconds(2),
-        Poll = new PollPolicy
-        {
-            Shortest = TimeSpan.FromMilliseconds(150),
-            Longest = TimeSpan.FromMilliseconds(500),
-            Watching = TimeSpan.FromSeconds(2),
-        },
+
+        // Real nodes share this machine's processor with the polls, so faster polls would make clients wait longer when a node stops.
+        Poll = new PollPolicy { Longest = TimeSpan.FromMilliseconds(500), Watching = TimeSpan.FromSeconds(4) },
         Lock = new LockPolicy { HeartbeatEvery = TimeSpan.FromSeconds(5), Expiry = TimeSpan.FromSeconds(20) },
     };
 
@@ -34,7 +31,7 @@ public static class RollPolicies
         CanarySoak = TimeSpan.FromSeconds(1),
         AssumedWithData = TimeSpan.FromSeconds(2),
         AssumedWithout = TimeSpan.FromSeconds(2),
-        Poll = Local.Poll with { Shortest = TimeSpan.FromMilliseconds(80) },
+        Poll = Local.Poll with { Shortest = TimeSpan.FromMilliseconds(80), Watching = TimeSpan.FromSeconds(2) },
     };
 
     /// <summary>
