@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Certificates;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Cluster.Security;
 using Quorum.Foundation;
 using Quorum.Provisioning;
@@ -89,7 +90,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// </summary>
     internal async Task<CertificateValidity?> ReadValidityAsync(int generation, CancellationToken cancellation)
     {
-        var pems = await ConcurrentReads.ReadAsync(
+        var pems = await Concurrently.SelectAsync(
             infra.Slots, slot => store.ReadAsync(names.Certificate(generation, slot.Name), cancellation), cancellation);
         return CertificateValidity.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
     }

@@ -3,6 +3,7 @@ using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
@@ -67,7 +68,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
         if (services.Count == 0) return [];
 
         var revisions = new HashSet<string>(services.SelectMany(Revisions), StringComparer.Ordinal);
-        foreach (var newest in await ConcurrentReads.ReadAsync(
+        foreach (var newest in await Concurrently.SelectAsync(
             services,
             service => _cluster.NewestRevisionsAsync(Family(service.TaskDefinition), RevisionsKept, cancellation),
             cancellation))
@@ -127,7 +128,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     private async Task<IReadOnlyList<ContainerDefinition>> ContainersAsync(IEnumerable<string> revisions, CancellationToken cancellation)
     {
         var definitions =
-            await ConcurrentReads.ReadAsync(revisions, revision => _cluster.DefinitionAsync(revision, cancellation), cancellation);
+            await Concurrently.SelectAsync(revisions, revision => _cluster.DefinitionAsync(revision, cancellation), cancellation);
         return [.. definitions.Select(TaskDefinitionSpec.ContainerOf).OfType<ContainerDefinition>()];
     }
 }

@@ -22,11 +22,9 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
 
         // Check again that the alias names are free. If an application has written to one of those names on this cluster in the meantime,
         // Elasticsearch has created an index with that name.
-        var target = plan.Target with
-        {
-            Aliases = await client.AliasesAsync(cancellation),
-            Names = await client.NamesInUseAsync(cancellation),
-        };
+        var (aliasesRead, namesRead) = (client.AliasesAsync(cancellation), client.NamesInUseAsync(cancellation));
+        await Task.WhenAll(aliasesRead, namesRead);
+        var target = plan.Target with { Aliases = await aliasesRead, Names = await namesRead };
         var aliases = new AliasPlan(plan with { Target = target }, plan.OldCluster);
         if (aliases.Obstacles.Count > 0)
             throw MoveRefusedException.For(
@@ -37,11 +35,26 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
         if (aliases.Actions.Count > 0) await client.ChangeAliasesAsync(aliases.Actions, cancellation);
     }
 
-    /// <summary>Notes each original's policy on its copy. <see cref="RestoredLifecycles"/> attaches it if that is safe.</summary>
-    public async Task RecordPoliciesAsync()
+    /// <summary>
+    /// Notes each original's policy on its copy. <see cref="RestoredLifecycles"/> attaches it if that is safe. A copy about which ILM knows
+    /// nothing gets no mark, because each change of an index lengthens the pause in writes.
+    /// </summary>
+    public async Task RecordPoliciesAsync(IEnumerable<IndexSettings> copies)
     {
-        foreach (var names in plan.Originals.GroupBy(index => MarkFor(index.Settings), index => index.Name))
-            await client.ChangeSettingsOfAsync(names, LifecycleHold.MarkOnlySettings(names.Key), cancellation);
+        if (plan.OldCluster is null) return;
+
+        var progress = await client.IlmProgressAsync(cancellation);
+        var withLifecycleSettings = copies.Where(HasLifecycleSettings).Select(copy => copy.Name).ToHashSet();
+        var changes =
+            from original in plan.Originals
+            let mark = MarkFor(original.Settings)
+            let hasSavedStep = progress.GetValueOrDefault(original.Name)?.Phase is not null
+            where mark != LifecycleMark.Blank || hasSavedStep || withLifecycleSettings.Contains(original.Name)
+            select (original.Name, LifecycleHold.MarkOnlySettings(mark));
+        await client.ChangeSettingsOfAsync(changes, cancellation);
+
+        static bool HasLifecycleSettings(IndexSettings copy) =>
+            copy.All.Keys.Any(setting => setting is IlmSettings.SkipSetting or LifecycleMark.Setting or LifecycleMark.CopySetting);
 
         static LifecycleMark MarkFor(IndexSettings original) => new()
         {

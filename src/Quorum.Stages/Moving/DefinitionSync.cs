@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 using Quorum.Snapshots;
 
@@ -27,12 +28,9 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
             else WarnIfRefused(refusal, [.. batch]);
         }
 
-        foreach (var indexChanges in staticChanges.GroupBy(change => change.Index))
-        {
-            await client.CloseIndexAsync(indexChanges.Key, cancellation);
-            WarnIfRefused(await RefusalOfAsync(PutAsync([.. indexChanges])), [.. indexChanges]);
-            await client.OpenIndexAsync(indexChanges.Key, cancellation);
-        }
+        var byIndex = staticChanges.GroupBy(change => change.Index, (_, ofOneIndex) => ofOneIndex.ToList()).ToList();
+        var staticRefusals = await Concurrently.SelectAsync(byIndex, PutWhileClosedAsync, cancellation);
+        foreach (var (refusal, indexChanges) in staticRefusals.Zip(byIndex)) WarnIfRefused(refusal, indexChanges);
 
         if (staticChanges.Count > 0) await watch.PrimariesAsync(IndicesOf(staticChanges), cancellation);
         return [.. IndicesOf(changes)];
@@ -41,19 +39,30 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
     /// <returns>A problem for each copied index whose mappings could not be updated to match the old cluster.</returns>
     public async Task<List<Obstacle>> SyncMappingsAsync(IEnumerable<DefinitionDiff> diffs)
     {
-        var refused = new List<Obstacle>();
-        foreach (var diff in diffs.Where(diff => diff.MappingsDiffer))
-        {
-            var path = $"/{Uri.EscapeDataString(diff.Copy.Name)}/_mapping";
-            if (await RefusalOfAsync(client.PutOrDeleteDefinitionAsync(path, diff.MappingsUpdate(), cancellation)) is { } refusal)
-                refused.Add(new(
-                    diff.Copy.Name,
-                    $"its mappings have changed on the old cluster since the snapshot, "
-                        + $"and this cluster cannot apply the change without a newer snapshot: {refusal}",
-                    MoveVerification.NewSnapshotRemedy));
-        }
+        var refused = await Concurrently.SelectAsync(diffs.Where(diff => diff.MappingsDiffer), PutMappingsAsync, cancellation);
+        return [.. refused.OfType<Obstacle>()];
+    }
 
-        return refused;
+    private async Task<Obstacle?> PutMappingsAsync(DefinitionDiff diff)
+    {
+        var path = $"/{Uri.EscapeDataString(diff.Copy.Name)}/_mapping";
+        if (await RefusalOfAsync(client.PutOrDeleteDefinitionAsync(path, diff.MappingsUpdate(), cancellation)) is not { } refusal)
+            return null;
+
+        return new(
+            diff.Copy.Name,
+            $"its mappings have changed on the old cluster since the snapshot, "
+                + $"and this cluster cannot apply the change without a newer snapshot: {refusal}",
+            MoveVerification.NewSnapshotRemedy);
+    }
+
+    /// <returns>Null unless Elasticsearch has refused the changes, which all belong to one index.</returns>
+    private async Task<string?> PutWhileClosedAsync(List<Change> changes)
+    {
+        await client.CloseIndexAsync(changes[0].Index, cancellation);
+        var refusal = await RefusalOfAsync(PutAsync(changes));
+        await client.OpenIndexAsync(changes[0].Index, cancellation);
+        return refusal;
     }
 
     private Task PutAsync(List<Change> changes)

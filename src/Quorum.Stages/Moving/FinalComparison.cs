@@ -1,4 +1,5 @@
 using Quorum.Clients.Elasticsearch;
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
@@ -18,13 +19,11 @@ internal sealed class FinalComparison(
     /// </summary>
     public async Task<List<Obstacle>> DifferencesAsync(List<IndexSettings> copies, OldCluster? oldCluster)
     {
-        var primaries = await client.PrimaryStatisticsAsync(copies, cancellation);
-        var old = oldCluster is null
-            ? null
-            : plan.OldCluster! with
-            {
-                Primaries = await oldCluster.QueryAsync(oldClient => oldClient.PrimaryStatisticsAsync(copies, cancellation))
-            };
+        var oldPrimariesRead = oldCluster?.QueryAsync(oldClient => oldClient.PrimaryStatisticsAsync(copies, cancellation));
+        var primariesRead = client.PrimaryStatisticsAsync(copies, cancellation);
+        await Task.WhenAll(oldPrimariesRead ?? Task.CompletedTask, primariesRead);
+        var primaries = await primariesRead;
+        var old = oldPrimariesRead is null ? null : plan.OldCluster! with { Primaries = await oldPrimariesRead };
 
         var created = old?.Primaries
             .Select(index => index.Key)
@@ -46,23 +45,32 @@ internal sealed class FinalComparison(
     {
         var oldClusterText = plan.OldCluster is null ? "" : "; each shard's document count and last write match the old cluster";
         var pending = plan.IndicesToRestore;
-        var lines = new List<string>();
-        foreach (var index in pending)
-        {
-            var knowsSizes = MoveVerification.KnowsSizes(plan.DetailOf(index), origins[index]);
-            var snapshotText = knowsSizes ? "the size matches the snapshot exactly" : "the size could not be compared with the snapshot";
-            lines.Add($"{await CountDocumentsAsync([index])}; {snapshotText}{oldClusterText}");
-        }
-
+        List<string> lines = [.. await Concurrently.SelectAsync(pending, RestoredLineAsync, cancellation)];
         var kept = plan.Indices.Except(pending).ToList();
         if (kept.Count > 0) lines.Add($"{await CountDocumentsAsync(kept)} from earlier rounds{oldClusterText}");
         return lines;
+
+        async Task<string> RestoredLineAsync(string index)
+        {
+            var knowsSizes = MoveVerification.KnowsSizes(plan.DetailOf(index), origins[index]);
+            var snapshotText = knowsSizes ? "the size matches the snapshot exactly" : "the size could not be compared with the snapshot";
+            return $"{await CountDocumentsAsync([index])}; {snapshotText}{oldClusterText}";
+        }
     }
 
     /// <summary>Counts the documents with the count API, because the counts in shard statistics include nested objects.</summary>
     private async Task<string> CountDocumentsAsync(List<string> indices)
     {
-        var counts = await Task.WhenAll(ElasticsearchClient.InBatches(indices).Select(batch => client.CountAsync(batch, cancellation)));
-        return $"{RestoreSelection.Listed(indices)}: {Words.Count(counts.Sum(), "document")}";
+        try
+        {
+            var batches = ElasticsearchClient.InBatches(indices);
+            var counts = await Concurrently.SelectAsync(batches, batch => client.CountAsync(batch, cancellation), cancellation);
+            return $"{RestoreSelection.Listed(indices)}: {Words.Count(counts.Sum(), "document")}";
+        }
+        catch (ElasticsearchException failure)
+        {
+            // Applications already use the indices, and may have closed or deleted one. The counts are only printed.
+            return $"{RestoreSelection.Listed(indices)}: not counted ({failure.Reason})";
+        }
     }
 }

@@ -1,3 +1,4 @@
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Running;
@@ -80,7 +81,8 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
 
     private async Task<StageOutcome> KeepAsync(UnfinishedMove move, List<IndexSettings> copies)
     {
-        foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
+        var closed = copies.Where(copy => copy.IsClosed);
+        await Concurrently.ForEachAsync(closed, copy => client.OpenIndexAsync(copy.Name, run.Cancellation), run.Cancellation);
 
         // The copies still have the old cluster's ILM progress, which a later policy would resume.
         var completionSettings = MoveMark.CompletionSettings;

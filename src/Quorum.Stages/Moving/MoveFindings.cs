@@ -1,3 +1,4 @@
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 
@@ -28,10 +29,8 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
 
         var compatibility = new NodeCompatibility(client, cancellation);
         var unknownSettings = await compatibility.UnknownSettingsAsync(originals);
-        foreach (var original in originals.Where(index => !HasSameDefinitionHere(index.Name)))
-        {
-            if (await compatibility.CheckImageAsync(original) is { } missing) obstacles.Add(missing);
-        }
+        var changed = originals.Where(index => !HasSameDefinitionHere(index.Name));
+        obstacles.AddRange((await Concurrently.SelectAsync(changed, compatibility.CheckImageAsync, cancellation)).OfType<Obstacle>());
 
         var aliasFilterObstacles = (await compatibility.CheckAliasFiltersAsync(originals))
             .Where(obstacle => !plan.Request.ExcludesAlias(obstacle.Index));

@@ -45,7 +45,7 @@ internal sealed record MoveInCommand(
     {
         var client = await ClientAsync(run);
         var lifecycles = new RestoredLifecycles(run, client);
-        IReadOnlyList<string> sourceIndices = [];
+        MoveRound? finishedRound = null;
         try
         {
             var outcome = MoveGiveUp is not null
@@ -56,8 +56,10 @@ internal sealed record MoveInCommand(
             outcome = outcome.Warn(await lifecycles.ResumePoliciesAsync());
             if (!MoveLast) return outcome;
 
+            var sourceIndices = finishedRound?.SourceIndices ?? [];
             var check = new ResultCheck(client, run.Cancellation) { MayBeReadOnly = true, SourceIndices = sourceIndices };
-            return outcome.Warn(await check.RunAsync(lifecycles.Released.FindAll(Request.Selects)));
+            var moved = lifecycles.Released.Where(Request.Selects).Union(finishedRound?.FinishedIndices ?? []);
+            return outcome.Warn(await check.RunAsync([.. moved]));
         }
         catch (MoveRefusedException refusal) when (RestoredLifecycles.MayResumeIlmAfter(run, refusal))
         {
@@ -68,7 +70,7 @@ internal sealed record MoveInCommand(
         async Task<StageOutcome> RunRoundAsync(MoveRound round)
         {
             var outcome = await round.RunAsync();
-            sourceIndices = round.SourceIndices;
+            finishedRound = round;
             return outcome;
         }
     }

@@ -68,6 +68,8 @@ internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool Ha
     /// </summary>
     public bool MayHaveUnseenWrites(IndexSettings copy, long? writes) => writes is null && WriteCount is not null && !copy.IsClosed;
 
+    public JsonObject ToSettings() => new() { [Setting] = $"{this}" };
+
     public override string ToString() =>
         $"{Source}_{SnapshotStartMillis}_{(HasAliases ? "aliases" : "plain")}_{WriteCount}_{Bytes}"
             + $"{(StaysReadOnly ? $"_{ReadOnlyFlag}" : "")}";

@@ -29,6 +29,9 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// <summary>The indices of the snapshot and of the old cluster, selected or not. Known once the round has run.</summary>
     public IReadOnlyList<string> SourceIndices { get; private set; } = [];
 
+    /// <summary>The indices whose move this round has finished.</summary>
+    public IReadOnlyList<string> FinishedIndices { get; private set; } = [];
+
     private RestoreWatch Watch => new(client, run.Context.Clock, run.Progress);
 
     private MovedIndices MovedIndices => field ??= new(client, source, request, Watch, run.Cancellation);
@@ -49,7 +52,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         if (await HasBegunToUnblockAsync())
         {
-            await MovedIndices.MakeWritableAsync();
+            await AllowWritesAsync();
             var completionOutcome = await ReportCompletionAsync(
                 "finished the interrupted last round; the moved indices now accept writes, "
                     + "except any that inherited a write block from the old cluster");
@@ -185,7 +188,6 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         var comparison = new FinalComparison(client, plan, origins, run.Cancellation);
         await RequireNoObstaclesAsync(plan, await comparison.DifferencesAsync(copies, old), failureHeadline);
-        foreach (var line in await comparison.ReportLinesAsync()) run.Output.Say(line);
         if (old is null)
             Warn($"the old cluster was not compared with the moved indices, because --move-old-cluster is not set; "
                 + $"writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");
@@ -195,12 +197,13 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await MovedIndices.DeleteAsync(plan.DeletedAtSource);
         var cutover = new Cutover(client, plan, Warn, run.Cancellation);
         await cutover.AddAliasesAsync();
-        await cutover.RecordPoliciesAsync();
+        await cutover.RecordPoliciesAsync(copies);
 
-        await MovedIndices.RecordRemovedBlocksAsync(plan);
+        await MovedIndices.RecordRemovedBlocksAsync(plan, copies);
         await run.Work.RecordGoalAsync($"{UnblockGoalPrefix}{copies.Count}");
-        await MovedIndices.MakeWritableAsync();
+        await AllowWritesAsync();
 
+        foreach (var line in await comparison.ReportLinesAsync()) run.Output.Say(line);
         var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
         return await ReportCompletionAsync($"the last round took {ElapsedText}; ready for writes: {writable}");
     }
@@ -217,13 +220,20 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         throw MoveRefusedException.For(headline, obstacles, plan);
     }
 
-    private async Task<StageOutcome> ReportCompletionAsync(string summary)
+    /// <summary>Ends the pause in writes, and says so at once, because handing the indices to ILM can take much longer.</summary>
+    private async Task AllowWritesAsync()
     {
         var cluster = await run.ClusterAsync();
         var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
         var address = await EmbeddedNetwork.ReachableUrlAsync(run.Settings, endpoint ?? client.Nodes[0], run.Cancellation);
-        run.Output.Say($"Address: {address.GetLeftPart(UriPartial.Authority)}");
 
+        FinishedIndices = await MovedIndices.MakeWritableAsync();
+        run.Output.Say($"Writes may begin now, {ElapsedText} after this round started. Let this command finish meanwhile.");
+        run.Output.Say($"Address: {address.GetLeftPart(UriPartial.Authority)}");
+    }
+
+    private async Task<StageOutcome> ReportCompletionAsync(string summary)
+    {
         var aliases = await client.AliasesAsync(run.Cancellation);
         var movedAliases = aliases.Where(alias => alias.Value.Any(request.Selects)).Select(alias => alias.Key);
         run.Output.Say($"Aliases: {RestoreSelection.Listed(movedAliases)}");

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
@@ -54,7 +56,8 @@ internal sealed class MovedIndices(
         var copies = pending.FindAll(index => plan.MarkOf(index) is not null);
         var toRecreate = copies.FindAll(plan.ShardCountDiffers);
         await DeleteAsync(toRecreate);
-        foreach (var batch in ElasticsearchClient.InBatches(copies.Except(toRecreate))) await client.CloseIndexAsync(batch, cancellation);
+        var batches = ElasticsearchClient.InBatches(copies.Except(toRecreate));
+        await Concurrently.ForEachAsync(batches, batch => client.CloseIndexAsync(batch, cancellation), cancellation);
 
         var refused = new List<Obstacle>();
         foreach (var group in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartRestoreAsync(plan, [.. group]));
@@ -75,6 +78,7 @@ internal sealed class MovedIndices(
     {
         var marked = await ReadMarkedIndicesAsync();
         var primaries = await client.PrimaryStatisticsAsync(marked.Select(each => each.Index), cancellation);
+        var changes = new List<(string, JsonObject)>();
         foreach (var (index, mark) in marked.Where(each => each.Index.IsOn(MoveMark.BlockSetting)))
         {
             var detail = mark.SnapshotStartMillis == snapshot?.StartTimeInMillis
@@ -85,10 +89,10 @@ internal sealed class MovedIndices(
                 WriteCount = mark.WriteCount ?? MoveMark.WriteCountOf(primaries[index.Name]),
                 Bytes = mark.Bytes ?? detail?.SizeInBytes,
             };
-            if (updatedMark.WriteCount is null || updatedMark == mark) continue;
-
-            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{updatedMark}" }, cancellation);
+            if (updatedMark.WriteCount is not null && updatedMark != mark) changes.Add((index.Name, updatedMark.ToSettings()));
         }
+
+        await client.ChangeSettingsOfAsync(changes, cancellation);
     }
 
     public async Task DeleteAsync(IEnumerable<string> copies)
@@ -100,13 +104,18 @@ internal sealed class MovedIndices(
     public async Task<int> CountUnfinishedAsync() => (await ReadMarkedIndicesAsync()).Count;
 
     /// <summary>Makes the migrated indices writable for applications. MoveIn never changes these indices again.</summary>
-    public async Task MakeWritableAsync()
+    /// <returns>The names of the indices.</returns>
+    public async Task<List<string>> MakeWritableAsync()
     {
-        foreach (var batch in (await ReadMarkedIndicesAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
+        var marked = await ReadMarkedIndicesAsync();
+        await client.ChangeSettingsOfAsync(marked.Select(each => (each.Index.Name, CompletionOf(each.Mark))), cancellation);
+        return marked.ConvertAll(each => each.Index.Name);
+
+        static JsonObject CompletionOf(MoveMark mark)
         {
             var settings = MoveMark.CompletionSettings;
-            if (batch.Key) settings.Remove(MoveMark.BlockSetting);
-            await client.ChangeSettingsOfAsync(batch, settings, cancellation);
+            if (mark.StaysReadOnly) settings.Remove(MoveMark.BlockSetting);
+            return settings;
         }
     }
 
@@ -114,15 +123,14 @@ internal sealed class MovedIndices(
     /// Updates Quorum's note of which copied indices must stay read-only after the migration. An index no longer must if its write block
     /// was removed on the old cluster. This method changes no write block itself.
     /// </summary>
-    public async Task RecordRemovedBlocksAsync(MovePlan plan)
+    public Task RecordRemovedBlocksAsync(MovePlan plan, IEnumerable<IndexSettings> copies)
     {
-        foreach (var (index, mark) in await ReadMarkedIndicesAsync())
-        {
-            if (!mark.StaysReadOnly || plan.IsOriginalReadOnly(index.Name)) continue;
-
-            var unblocked = mark with { StaysReadOnly = false };
-            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{unblocked}" }, cancellation);
-        }
+        var changes =
+            from index in copies
+            let mark = MoveMark.Of(index, source.Key)
+            where mark is { StaysReadOnly: true } && !plan.IsOriginalReadOnly(index.Name)
+            select (index.Name, (mark with { StaysReadOnly = false }).ToSettings());
+        return client.ChangeSettingsOfAsync(changes, cancellation);
     }
 
     /// <summary>
@@ -189,11 +197,9 @@ internal sealed class MovedIndices(
     /// </summary>
     private async Task RemoveHalfRestoredAsync(HashSet<string> failed)
     {
-        foreach (var (index, mark) in await ReadMarkedIndicesAsync())
-        {
-            var isHalfRestored = failed.Contains(index.Name) && mark.WriteCount is null && index.IsOn(MoveMark.BlockSetting);
-            if (isHalfRestored) await client.DeleteIndexAsync(index.Name, cancellation);
-        }
+        var halfRestored = (await ReadMarkedIndicesAsync())
+            .Where(each => failed.Contains(each.Index.Name) && each.Mark.WriteCount is null && each.Index.IsOn(MoveMark.BlockSetting));
+        await DeleteAsync(halfRestored.Select(each => each.Index.Name));
     }
 
     private Task RemoveArchivedAsync(List<(IndexSettings Index, MoveMark Mark)> marked)
@@ -209,10 +215,8 @@ internal sealed class MovedIndices(
 
     private async Task ReopenAsync()
     {
-        foreach (var (index, _) in await ReadMarkedIndicesAsync())
-        {
-            if (index.IsClosed) await client.OpenIndexAsync(index.Name, cancellation);
-        }
+        var closed = (await ReadMarkedIndicesAsync()).Where(each => each.Index.IsClosed);
+        await Concurrently.ForEachAsync(closed, each => client.OpenIndexAsync(each.Index.Name, cancellation), cancellation);
     }
 
     private async Task<List<(IndexSettings Index, MoveMark Mark)>> ReadMarkedIndicesAsync() =>

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.IO.Enumeration;
 using System.Net;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 
 namespace Quorum.Moving;
@@ -29,7 +31,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         "IOException while reading", "config/",
     ];
 
-    private readonly Dictionary<string, string?> _errorCache = [];
+    private readonly ConcurrentDictionary<string, Lazy<Task<string?>>> _errorCache = [];
 
     /// <summary>Checks that this cluster's image has the plugins and files, such as synonym lists, that the index needs.</summary>
     /// <returns>A problem that describes what is missing, or null if nothing is.</returns>
@@ -50,24 +52,9 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
             where alias.Value?["filter"] is not null
             select new Filter(index, alias.Key, alias.Value!["filter"]!);
 
-        var obstacles = new List<Obstacle>();
-        foreach (var indexFilters in filters
-            .DistinctBy(filter => (filter.Alias, filter.Query.ToJsonString()))
-            .GroupBy(filter => filter.Index))
-        {
-            // Simulate the index with and without its alias filters. The filters are at fault only if removing them fixes the error.
-            if (await TemplateErrorAsync(TemplateOf(indexFilters.Key, [.. indexFilters])) is null) continue;
-            if (await TemplateErrorAsync(TemplateOf(indexFilters.Key)) is not null) continue;
-
-            foreach (var filter in indexFilters)
-            {
-                if (await TemplateErrorAsync(TemplateOf(indexFilters.Key, filter)) is { } error)
-                    obstacles.Add(new(
-                        filter.Alias, $"this cluster rejects the alias's filter: {error}", "change the filter on the old cluster"));
-            }
-        }
-
-        return obstacles;
+        var byIndex = filters.DistinctBy(filter => (filter.Alias, filter.Query.ToJsonString())).GroupBy(filter => filter.Index);
+        var obstacles = await Concurrently.SelectAsync(byIndex, CheckFiltersOfAsync, cancellation);
+        return [.. obstacles.SelectMany(ofOneIndex => ofOneIndex)];
     }
 
     /// <summary>Returns the settings that a restore would archive, such as those of Amazon's plugins.</summary>
@@ -78,23 +65,40 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
             .DistinctBy(setting => setting.Key)
             .Where(setting => !DefinitionDiff.IsNeverCopied(setting.Key) && !MatchesAny(BuiltInSettings, setting.Key));
 
-        var unknown = new HashSet<string>();
-        foreach (var (name, value) in unverified)
-        {
-            // The space after "]" in the pattern matters. For a setting that it does not know, Elasticsearch adds a hint: "unknown setting
-            // [x] please check ...". For a setting that is only forbidden on new indices, it adds nothing.
-            var error = await TemplateErrorAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
-            if (MoveRequest.Matches($"*unknown setting [*{name}] *", error ?? "")) unknown.Add(name);
-        }
-
-        return unknown;
+        var unknown = await Concurrently.SelectAsync(unverified, setting => NameIfUnknownAsync(setting.Key, setting.Value!), cancellation);
+        return [.. unknown.OfType<string>()];
     }
 
-    private async Task<string?> TemplateErrorAsync(JsonObject template)
+    private async Task<string?> NameIfUnknownAsync(string name, JsonNode value)
     {
-        var cacheKey = template.ToJsonString();
-        if (_errorCache.TryGetValue(cacheKey, out var cachedError)) return cachedError;
+        // The space after "]" in the pattern matters. For a setting that it does not know, Elasticsearch adds a hint: "unknown setting
+        // [x] please check ...". For a setting that is only forbidden on new indices, it adds nothing.
+        var error = await TemplateErrorAsync(new() { ["settings"] = new JsonObject { [name] = value.DeepClone() } });
+        return MoveRequest.Matches($"*unknown setting [*{name}] *", error ?? "") ? name : null;
+    }
 
+    private async Task<List<Obstacle>> CheckFiltersOfAsync(IGrouping<IndexDescription, Filter> indexFilters)
+    {
+        // Simulate the index with and without its alias filters. The filters are at fault only if removing them fixes the error.
+        if (await TemplateErrorAsync(TemplateOf(indexFilters.Key, [.. indexFilters])) is null) return [];
+        if (await TemplateErrorAsync(TemplateOf(indexFilters.Key)) is not null) return [];
+
+        var obstacles = new List<Obstacle>();
+        foreach (var filter in indexFilters)
+        {
+            if (await TemplateErrorAsync(TemplateOf(indexFilters.Key, filter)) is { } error)
+                obstacles.Add(new(
+                    filter.Alias, $"this cluster rejects the alias's filter: {error}", "change the filter on the old cluster"));
+        }
+
+        return obstacles;
+    }
+
+    private Task<string?> TemplateErrorAsync(JsonObject template) =>
+        _errorCache.GetOrAdd(template.ToJsonString(), _ => new(() => SimulateAsync(template))).Value;
+
+    private async Task<string?> SimulateAsync(JsonObject template)
+    {
         var body = new JsonObject
         {
             ["index_patterns"] = new JsonArray("quorum-move-check"),
@@ -104,11 +108,11 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         try
         {
             await client.SimulateAsync("/_index_template", body, cancellation);
-            return _errorCache[cacheKey] = null;
+            return null;
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.InternalServerError)
         {
-            return _errorCache[cacheKey] = e.Cause ?? e.Reason;
+            return e.Cause ?? e.Reason;
         }
     }
 

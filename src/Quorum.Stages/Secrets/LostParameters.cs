@@ -1,5 +1,6 @@
 using Amazon.ECS.Model;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Cluster.Security;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -71,7 +72,7 @@ internal sealed record LostParameters(
     {
         var ecs = context.EcsCluster;
         var services = await ecs.ServicesAsync(cancellation);
-        var revisions = await ConcurrentReads.ReadAsync(
+        var revisions = await Concurrently.SelectAsync(
             services.Where(service => service.Status == "ACTIVE" && ForeignResources.IsOurs(service, context.Settings.ClusterName)),
             service => ecs.DefinitionAsync(service.TaskDefinition, cancellation),
             cancellation);

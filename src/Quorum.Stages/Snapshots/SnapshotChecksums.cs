@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 
@@ -26,48 +27,35 @@ public static class SnapshotChecksums
     {
         var counts = await CountDocumentsAsync(reader, cancellation);
 
-        var checksums = new Dictionary<string, string?>();
+        var largest = new List<string>();
         var bytes = 0;
         foreach (var (index, _) in counts.OrderByDescending(each => each.Value))
         {
             bytes += Encoding.UTF8.GetByteCount(index) + BytesPerIndex;
-            if (bytes <= MaxBytes && await ReadAsync(index) is { } checksum) checksums[index] = checksum;
+            if (bytes <= MaxBytes) largest.Add(index);
         }
 
+        var digests = new IndexDigests(reader, (index, _) => progress.Report(new(index, "reading")), cancellation) { SkipsDeleted = true };
+        var before = await digests.ReadAsync(largest, needsChecksum: _ => true);
+        var checksums = before.ToDictionary(each => each.Key, string? (each) => Text(each.Value));
         var snapshot = await snapshots.TakeAsync("manual", null, progress, cancellation, checksums);
-        var deleted = new List<string>();
-        foreach (var (index, before) in checksums)
+        var after = await digests.ReadAsync([.. before.Keys], needsChecksum: _ => true);
+        if (after.Keys.FirstOrDefault(index => after[index] != before[index]) is { } changed)
         {
-            // If an index was deleted in the meantime, keep the snapshot, because it may contain the index's last copy.
-            var after = await ReadAsync(index);
-            if (after is null) deleted.Add(index);
-            if (after is null || after == before) continue;
-
             await reader.DeleteSnapshotAsync(snapshot.Repository, snapshot.Snapshot, cancellation);
             throw new StageException(
-                $"Index {index} was written to during the snapshot, so its checksum may not match the saved data. "
+                $"Index {changed} was written to during the snapshot, so its checksum may not match the saved data. "
                     + "The snapshot was deleted.",
                 $"stop the writers and run again, or take a snapshot without checksums: {Advice.Snapshot}");
         }
 
+        // If an index was deleted in the meantime, keep the snapshot, because it may contain the index's last copy.
+        var deleted = before.Keys.Except(after.Keys).ToList();
         var deletionNote = deleted is []
             ? ""
             : $"; something deleted {Words.List(deleted)} during the snapshot, "
                 + "so Quorum could not confirm that the checksums match what was saved";
         return (snapshot, $"{checksums.Count} of {counts.Count} user indices{deletionNote}");
-
-        async Task<string?> ReadAsync(string index)
-        {
-            progress.Report(new(index, "reading"));
-            try
-            {
-                return Text(await IndexDigest.ReadUpToAsync(reader, index, IndexDigest.MostDocuments, cancellation));
-            }
-            catch (ElasticsearchException failure) when (failure.Type == "index_not_found_exception")
-            {
-                return null;
-            }
-        }
     }
 
     /// <returns>The checksum that the snapshot has recorded for the index, or null.</returns>
@@ -79,15 +67,11 @@ public static class SnapshotChecksums
     private static async Task<Dictionary<string, long>> CountDocumentsAsync(
         ElasticsearchClient reader, CancellationToken cancellation)
     {
-        var counts = new Dictionary<string, long>();
-        foreach (var index in await reader.IndexSettingsAsync(cancellation))
-        {
-            if (index.IsClosed || index.IsMounted) continue;
-            if (!RestoreSelection.IsUserData(index.Name.Replace(".ds-", ""))) continue;
-
-            counts[index.Name] = await reader.CountAsync(index.Name, cancellation);
-        }
-
-        return counts;
+        var indices = (await reader.IndexSettingsAsync(cancellation))
+            .Where(index => !index.IsClosed && !index.IsMounted && RestoreSelection.IsUserData(index.Name.Replace(".ds-", "")))
+            .Select(index => index.Name)
+            .ToList();
+        var counts = await Concurrently.SelectAsync(indices, index => reader.CountAsync(index, cancellation), cancellation);
+        return indices.Zip(counts).ToDictionary();
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Roll;
@@ -27,7 +28,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         var volumes = await Ec2.SlotVolumesAsync(cluster, cancellation);
         var registered = (await context.EcsCluster.InstancesAsync(cancellation)).Select(instance => instance.Ec2InstanceId).ToHashSet();
 
-        var machines = await ConcurrentReads.ReadAsync(slots, MachineAsync, cancellation);
+        var machines = await Concurrently.SelectAsync(slots, MachineAsync, cancellation);
         return slots.Select(slot => slot.Name).Zip(machines).ToDictionary();
 
         async Task<SlotMachine> MachineAsync(SlotOutputs slot)
@@ -42,7 +43,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
                 Age = AgeOf(instance.LaunchTime),
                 BootTimeout = RollPolicies.For(context.Settings).InstanceBudget,
                 IsImpaired = await IsImpairedAsync(instance),
-                Volumes = await ConcurrentReads.ReadAsync(own, VolumeAsync, cancellation),
+                Volumes = await Concurrently.SelectAsync(own, VolumeAsync, cancellation),
                 BootFailure = await BootFailureAsync(instance),
                 IsRegistered = registered.Contains(instance.InstanceId),
             };

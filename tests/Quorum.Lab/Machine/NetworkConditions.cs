@@ -56,6 +56,9 @@ internal sealed class NetworkConditions(VirtualClock clock)
     /// <summary>Set this to a list to record every request that commands send, with the number of bytes sent and received.</summary>
     public List<RecordedExchange>? Exchanges { get; set; }
 
+    /// <summary>Set this to delay and count the requests that commands send to the nodes.</summary>
+    public RoundTrips? RoundTrips { get; set; }
+
     /// <summary>Whether a Quorum command makes the current call. Calls from the test and its background load are never disturbed.</summary>
     private static bool IsCommandCall => Invocation.Current is not null;
 
@@ -108,6 +111,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
             Node = isToANode ? request.RequestUri.Host : null,
             ReadRequestText = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
         });
+        if (isToANode && RoundTrips is not null) await RoundTrips.DelayAsync(clock, call, cancellation);
         if (!isToANode || TunnelRate is not { } rate || body.Length + bytesRead < MinDelayedBytes) return;
 
         _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now)

@@ -23,7 +23,7 @@ public sealed class RestoreProofTests
 
         var proofs = await RestoreProof.ReadAsync(client, plan, maxDocuments: 5, noProgress, default);
 
-        Assert.Equal(["a", "c", "d"], proofs.Where(proof => proof.Digest.Sha256 != "").Select(proof => proof.Index));
+        Assert.Equal(["a", "d", "e"], proofs.Where(proof => proof.Digest.Sha256 != "").Select(proof => proof.Index));
         Assert.Equal(DocumentCounts.Values, proofs.Select(proof => (int)proof.Digest.Count));
         Assert.DoesNotContain(proofs, proof => proof.Fails);
     }

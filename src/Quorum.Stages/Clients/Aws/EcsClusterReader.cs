@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Rollout;
 using EcsTask = Amazon.ECS.Model.Task;
 
@@ -173,7 +174,7 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
         CancellationToken cancellation)
     {
         var answers =
-            await ConcurrentReads.ReadAsync(names.Chunk(atOnce), some => AskAsync(() => read([.. some]), cancellation), cancellation);
+            await Concurrently.SelectAsync(names.Chunk(atOnce), some => AskAsync(() => read([.. some]), cancellation), cancellation);
         return [.. answers.SelectMany(answer => content(answer) ?? [])];
     }
 }

@@ -59,7 +59,7 @@ internal sealed class RollSite(
         var current = await CurrentRevisionsAsync(cancellation);
         var addresses = settings.Cloud == CloudKind.Local ? await AddressesAsync(cancellation) : [];
         var typesBySlot = await InstanceTypesAsync(cancellation);
-        var revisions = await ConcurrentReads.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
+        var revisions = await Concurrently.SelectAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
         {
             // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
             var type = instanceTypes?.GetValueOrDefault(slot.Name)

@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -52,7 +53,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
         if (slots.Count == 0) return [];
 
         using var autoScaling = context.Aws.SigningClient(ScalingActivities.Service);
-        return await ConcurrentReads.ReadAsync(
+        return await Concurrently.SelectAsync(
             slots,
             slot => MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation),
             cancellation);

@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Cluster.Slots;
 using Quorum.Pipeline;
 using Quorum.Rollout;
@@ -26,7 +27,7 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
     public Task<Dictionary<string, Revision>> ReadAsync(IEnumerable<KeyValuePair<string, string>> arns, CancellationToken cancellation) =>
         AwsFailures.Explain(ReadFailedMessage, "ecs:DescribeTaskDefinition", async () =>
     {
-        var definitions = await ConcurrentReads.ReadAsync(
+        var definitions = await Concurrently.SelectAsync(
             arns, async slot => (Slot: slot.Key, Found: await _reader.DefinitionAsync(slot.Value, cancellation)), cancellation);
         var ownRevisions = definitions.Where(each => TaskDefinitionSpec.ContainerOf(each.Found) is not null);
         return ownRevisions.ToDictionary(each => each.Slot, each => new Revision(each.Found!));

@@ -30,16 +30,13 @@ internal static class ReadOnlyBlock
     }
 
     /// <summary>Changes settings without lifting the block. Indices with the same change share a request.</summary>
-    public static async Task ChangeSettingsAsync(
+    public static Task ChangeSettingsAsync(
         ElasticsearchClient client, IEnumerable<(IndexSettings Index, JsonObject Change)> changes, CancellationToken cancellation)
     {
-        foreach (var batch in changes.GroupBy(each => (IsBlocked: each.Index.IsOn(Setting), each.Change.ToJsonString())))
-        {
-            // A read-only index only accepts a settings update that includes the read-only block itself.
-            var change = batch.First().Change;
-            if (batch.Key.IsBlocked) change[Setting] = true;
-            await client.ChangeSettingsOfAsync(batch.Select(each => each.Index.Name), change, cancellation);
-        }
+        // A read-only index only accepts a settings update that includes the read-only block itself.
+        var all = changes.ToList();
+        foreach (var (_, change) in all.Where(each => each.Index.IsOn(Setting))) change[Setting] = true;
+        return client.ChangeSettingsOfAsync(all.Select(each => (each.Index.Name, each.Change)), cancellation);
     }
 
     /// <param name="value">Null removes the setting.</param>

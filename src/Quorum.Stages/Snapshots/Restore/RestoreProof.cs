@@ -34,44 +34,28 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
         bool skipsDeleted = false)
     {
         var readable = await ReadableIndicesAsync(client, cancellation);
-        var proofs = new List<RestoreProof>();
-        var documentBudget = maxDocuments;
-        foreach (var index in plan.Indices)
+        var reader = new IndexDigests(client, ReportReading, cancellation) { SkipsDeleted = skipsDeleted };
+        var recorded = plan.Indices.ToDictionary(index => index.As, index => SnapshotChecksums.Noted(plan.Snapshot, index.Name));
+        var digests = await reader.ReadAsync([.. recorded.Keys], index => recorded[index] is not null, maxDocuments);
+        var existing = plan.Indices.Where(index => digests.ContainsKey(index.As)).ToList();
+
+        // An original needs a checksum exactly if its copy has one.
+        var mayCompareWithLive = plan.Request is { From: null, Prefix: not "" };
+        var copyDigests = existing.Where(index => mayCompareWithLive && recorded[index.As] is null && readable.Contains(index.Name))
+            .ToDictionary(index => index.Name, index => digests[index.As]);
+        var liveDigests = await reader.ReadAsync([.. copyDigests.Keys], original => copyDigests[original].Sha256 != "");
+        return existing.ConvertAll(ProofOf);
+
+        void ReportReading(string index, double done) => progress.Report(new("verification", "reading", done, index));
+
+        RestoreProof ProofOf(RestoredIndex index)
         {
-            progress.Report(new("verification", "reading", (double)proofs.Count / plan.Indices.Count, index.As));
+            var digest = digests[index.As];
+            if (recorded[index.As] is { } checksum) return CompareWithRecorded(index, digest, checksum);
 
-            var recorded = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
-            var documentLimit = recorded is null ? Math.Min(documentBudget, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
-            if (await DigestAsync(index.As, documentLimit) is not { } digest) continue;
-            if (digest.Count <= documentLimit) documentBudget -= digest.Count;
-
-            if (recorded is not null)
-            {
-                proofs.Add(CompareWithRecorded(index, digest, recorded));
-            }
-            else if (plan.Request is { From: null, Prefix: not "" } && readable.Contains(index.Name)
-                && await DigestAsync(index.Name, documentLimit) is { } live)
-            {
-                proofs.Add(CompareWithLive(index, digest, live));
-            }
-            else
-            {
-                proofs.Add(new(index.As, digest, Against: null, Same: false));
-            }
-        }
-
-        return proofs;
-
-        async Task<IndexDigest?> DigestAsync(string index, long documentLimit)
-        {
-            try
-            {
-                return await IndexDigest.ReadUpToAsync(client, index, documentLimit, cancellation);
-            }
-            catch (ElasticsearchException failure) when (skipsDeleted && failure.Type == "index_not_found_exception")
-            {
-                return null;
-            }
+            return liveDigests.TryGetValue(index.Name, out var live)
+                ? CompareWithLive(index, digest, live)
+                : new(index.As, digest, Against: null, Same: false);
         }
     }
 

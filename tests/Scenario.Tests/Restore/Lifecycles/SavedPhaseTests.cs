@@ -282,6 +282,30 @@ public sealed class SavedPhaseTests : LifecycleScenario
         Assert.Equal("corrected", await Ilm.PolicyOfAsync("carts"));
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Move_OfIndicesWithoutAPolicy_MarksOnlyTheOneWithASavedStep()
+    {
+        await using var old = await OldLab.StartNextToAsync(Lab);
+        var oldIlm = new Ilm(old.Lab);
+        await oldIlm.PausePollsAsync();
+        await oldIlm.PutPolicyAsync("brief", Ilm.DeletePhase("0ms"));
+        await old.Lab.SendAsync("PUT", "/carts", """{"settings":{"lifecycle.name":"brief"}}""");
+        await oldIlm.WriteAsync("carts", Ilm.Documents);
+        await oldIlm.UntilStepAsync("carts", $"delete/{Ilm.LeasesStep}");
+        await old.Lab.SendAsync("PUT", "/carts/_settings", """{"index.lifecycle.name":null}""");
+        await oldIlm.WriteAsync("plain", 1);
+        var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-last";
+        await old.SnapshotAsync("backups", "last");
+
+        var exchanges = Lab.Conditions.Exchanges = [];
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(move), old.CredentialHooks);
+
+        Assert.True(run.Succeeded, run.Output);
+        Assert.Equal("POST /carts/_ilm/remove", Assert.Single(exchanges, each => each.Call.EndsWith("/_ilm/remove")).Call);
+        await RequireSurvivalUnderANewPolicyAsync("carts");
+    }
+
     private async Task LoseAShardAndRepairAsync(string index)
     {
         await Ilm.UntilGreenAsync();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Clients.Sharing;
 
 namespace Quorum.Elasticsearch;
 
@@ -37,11 +38,8 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Removes the policy and the progress, and also the settings rollover_alias, indexing_complete and skip.</summary>
-    internal async Task RemoveIlmAsync(IEnumerable<string> indices, CancellationToken cancellation)
-    {
-        foreach (var batch in InBatches(indices))
-            await ChangeAsync(HttpMethod.Post, $"/{Escape(batch)}/_ilm/remove", body: null, cancellation);
-    }
+    internal Task RemoveIlmAsync(IEnumerable<string> indices, CancellationToken cancellation) => Concurrently.ForEachAsync(
+        InBatches(indices), batch => ChangeAsync(HttpMethod.Post, $"/{Escape(batch)}/_ilm/remove", body: null, cancellation), cancellation);
 
     private sealed record WireIlm(string? Phase = null, string? Action = null, string? Step = null, string? CreationDate = null);
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 
 namespace Quorum.Elasticsearch;
@@ -14,7 +15,8 @@ public sealed partial class ElasticsearchClient
         IEnumerable<string>? names, CancellationToken cancellation)
     {
         var targets = names is null ? ["*,-.*"] : InBatches(names).Select(Escape);
-        var responses = await Task.WhenAll(targets.Select(batch => GetAsync<JsonObject>($"/{batch}?{AllIndicesFlatQuery}", cancellation)));
+        var responses = await Concurrently.SelectAsync(
+            targets, batch => GetAsync<JsonObject>($"/{batch}?{AllIndicesFlatQuery}", cancellation), cancellation);
         return responses.SelectMany(response => response)
             .Where(index => index.Value!["data_stream"] is null)
             .ToDictionary(index => index.Key, index => Describe(index.Key, index.Value!));
@@ -86,7 +88,8 @@ public sealed partial class ElasticsearchClient
     private async Task<IEnumerable<T>> RowsOfAsync<T>(
         string catPath, IEnumerable<string> indices, string query, CancellationToken cancellation)
     {
-        var readings = InBatches(indices).Select(batch => GetAsync<List<T>>($"{catPath}/{Escape(batch)}{query}", cancellation));
-        return (await Task.WhenAll(readings)).SelectMany(rows => rows);
+        var responses = await Concurrently.SelectAsync(
+            InBatches(indices), batch => GetAsync<List<T>>($"{catPath}/{Escape(batch)}{query}", cancellation), cancellation);
+        return responses.SelectMany(rows => rows);
     }
 }

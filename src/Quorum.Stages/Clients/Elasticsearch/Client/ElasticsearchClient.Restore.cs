@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Clients.Sharing;
 
 namespace Quorum.Elasticsearch;
 
@@ -101,10 +103,17 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <param name="names">Any number of indices and data streams.</param>
-    internal async Task ChangeSettingsOfAsync(IEnumerable<string> names, JsonObject settings, CancellationToken cancellation)
+    internal Task ChangeSettingsOfAsync(IEnumerable<string> names, JsonObject settings, CancellationToken cancellation) =>
+        ChangeSettingsOfAsync(names.Select(name => (name, settings)), cancellation);
+
+    /// <summary>Gives each index its own change of settings. Indices with the same change share a request.</summary>
+    internal Task ChangeSettingsOfAsync(IEnumerable<(string Index, JsonObject Change)> changes, CancellationToken cancellation)
     {
-        foreach (var batch in InBatches(names))
-            await ChangeAsync(HttpMethod.Put, $"/{Escape(batch)}/_settings", settings, cancellation);
+        var calls =
+            from sameChange in changes.GroupBy(each => each.Change.ToJsonString(), each => each.Index)
+            from batch in InBatches(sameChange)
+            select new ElasticsearchCall(HttpMethod.Put, $"/{Escape(batch)}/_settings") { Body = Encoding.UTF8.GetBytes(sameChange.Key) };
+        return Concurrently.ForEachAsync(calls, call => _transport.SendAsync(call, cancellation), cancellation);
     }
 
     /// <summary>Splits the names into comma-separated batches, each short enough for a request path.</summary>
