@@ -56,7 +56,7 @@ internal sealed partial class TaskPage(string root, RunLine run)
         Assert.Contains(steps, step => step.Groups["text"].Success && !step.Groups["path"].Success);
     }
 
-    private static void AssertSamplePrinted(string sample, string printed)
+    public static void AssertSamplePrinted(string sample, string printed)
     {
         foreach (var line in sample.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {

@@ -13,7 +13,7 @@ namespace Build.Tests.Documents;
 /// <summary>Compares the monthly cost of the template's two profiles with AWS's published prices for 730 hours in us-east-1.</summary>
 public sealed class TemplatePriceTests
 {
-    private const int HoursPerMonth = 730, RootGiB = 30, ReadmeToleranceUsd = 10;
+    private const int HoursPerMonth = 730, RootGiB = 30;
 
     [Theory]
     [InlineData("staging", 3, "m6i.large", 0.096, 100, 1)]
@@ -40,8 +40,8 @@ public sealed class TemplatePriceTests
 
         Assert.Equal(expected, BilledItems.Of(graph).Select(item => (item.Name, item.Count, item.UnitPrice(Prices.BuiltIn)!.Value)));
         Assert.StartsWith($"A month costs {total:N0} USD in us-east-1:", BilledItems.Render(graph));
-        var readmePrice = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?about\s([\d,]+)\sUSD").Groups[1].Value;
-        Assert.InRange(decimal.Parse(readmePrice, CultureInfo.InvariantCulture), total - ReadmeToleranceUsd, total + ReadmeToleranceUsd);
+        var readmePrice = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?costs\s([\d,]+)\sUSD").Groups[1].Value;
+        Assert.Equal(total.ToString("N0", CultureInfo.InvariantCulture), readmePrice);
     }
 
     /// <summary>Returns the dashboard's search expressions, which cover every metric that the slots report.</summary>

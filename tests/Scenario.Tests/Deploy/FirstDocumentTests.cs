@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Scenarios.Deploy;
 
-/// <summary>A new user stores a document with <c>Curl</c>, and finds it again.</summary>
+/// <summary>A new user stores a document with <c>Curl</c>, finds it again, and follows the rest of the README's tour.</summary>
 public sealed class FirstDocumentTests : LabScenario
 {
     [Fact]
@@ -16,6 +16,24 @@ public sealed class FirstDocumentTests : LabScenario
         Assert.Equal(2, commands.Count);
         Assert.Contains("created", (await Lab.MustAsync(commands[0])).Output);
         Assert.Contains("Emma", (await Lab.MustAsync(commands[1])).Output);
+    }
+
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Edit_OfTheReadme_IsPlannedAndRolledAsShown()
+    {
+        var readme = new Page("README.md");
+        var samples = readme.Text.Split("```text\n").Skip(1).Select(block => block.Split("```")[0]).ToList();
+        await Lab.MustAsync("Deploy");
+        Lab.SetNodeSetting(readme.Files[Lab.ConfigFile].Trim());
+
+        var plan = await Lab.RunAsync(readme.Take("./build.sh Plan"), new() { IsPlainLog = true });
+        var deploy = await Lab.MustAsync("Deploy");
+
+        Assert.Equal(2, samples.Count);
+        TaskPage.AssertSamplePrinted(samples[0].Replace("quorum-local", Lab.Settings.ClusterName), plan.Output);
+        TaskPage.AssertSamplePrinted(samples[1], deploy.Output);
     }
 
     [Fact]
