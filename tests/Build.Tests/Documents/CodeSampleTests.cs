@@ -5,8 +5,8 @@ namespace Build.Tests.Documents;
 /// <summary>Compiles and runs the documentation's C# samples exactly as they are written.</summary>
 public sealed partial class CodeSampleTests
 {
-    private const string SingleStagesSection = "docs/getting-started/your-repository.md#Use individual stages";
-    private const string ResourceSection = "docs/getting-started/your-repository.md#Add a resource";
+    private const string SingleStagesSection = "docs/guides/extending.md#Use individual stages";
+    private const string ResourceSection = "docs/guides/extending.md#Add a resource";
     private const string TransformationSection = "docs/getting-started/company-account.md#Change any resource";
     private const string CommandSection = "CONTRIBUTING.md#Add a command";
     private const string RotationTestSample = "docs/guides/clients.md#.NET";
