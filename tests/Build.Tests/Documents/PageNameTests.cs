@@ -12,7 +12,8 @@ public sealed class PageNameTests
     /// Matches paths that a run or a team creates, and paths that refer to the image's folder, a bucket, SSM or CloudWatch.
     /// </summary>
     private const string ExternalPathPattern = @"^(artifacts|cluster|config|\.nuke/temp|images/kibana|state|moved|keystore|ilm|roles|ingest"
-        + @"|component-templates|index-templates|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$|^\.nuke/parameters\.(second|restored)\.json$"
+        + @"|component-templates|index-templates|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$"
+        + @"|^\.nuke/parameters\.(second|restored|trial)\.json$"
         + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy|filebeat|prometheus)\.yml)$"
         + @"|^(hello\.cs|Hello\.java|NAME\.txt|month\.production\.json)$|elasticsearch\.staging\.yml$|/heap\.options$";
 
