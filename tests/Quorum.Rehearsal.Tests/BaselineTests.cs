@@ -20,7 +20,7 @@ public sealed class BaselineTests
         var results = new BaselineResult[runs.Count];
         Parallel.For(0, results.Length, i => results[i] = Baseline.Run(runs[i].method, runs[i].size, runs[i].isLoaded));
         var (light, loaded) = (Table(results, isLoaded: false), Table(results, isLoaded: true));
-        Docs.Comparison.Write("baselines light", light);
+        Docs.AllResults.Write("baselines light", light);
         Docs.Comparison.Write("baselines loaded", loaded);
 
         foreach (var ours in results.Where(result => result.Method == RollMethod.Quorum))
@@ -37,7 +37,7 @@ public sealed class BaselineTests
         Assert.DoesNotContain(results, result => result.Method == RollMethod.OneAtATime && result.RedMoments > 0);
         // The other must show what it is known for, else the simulator shows nothing.
         Assert.Contains(results, result => result.Method == RollMethod.PlainEcs && result.RedMoments > 0);
-        Docs.Comparison.AssertSame("baselines light", light);
+        Docs.AllResults.AssertSame("baselines light", light);
         Docs.Comparison.AssertSame("baselines loaded", loaded);
     }
 

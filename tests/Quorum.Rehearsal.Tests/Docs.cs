@@ -5,6 +5,7 @@ internal sealed class Docs(string page)
 {
     public static readonly Docs Planted = new("../tests/Quorum.Rehearsal.Tests/planted-bugs.md");
     public static readonly Docs Comparison = new("reference/benchmarks.md");
+    public static readonly Docs AllResults = new("../workshop/Bench/results.md");
     public static readonly Docs Rules = new("reference/rules.md");
 
     private readonly string _path = Path.Combine(Root(), "docs", page);

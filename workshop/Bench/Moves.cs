@@ -55,7 +55,7 @@ internal static class Moves
             var ratios = pauses.Zip(incremental, (pause, peer) => pause / peer);
             bench.Add(new(Heading, label, "s", pauses, "incremental restore", incremental));
             bench.Add(new(Heading, label, "s", pauses, "full restore", full));
-            bench.Add(new(Heading, $"{label}: times as long, pair by pair", "×", [.. ratios]) { Aim = TargetRatio });
+            bench.Add(new(Heading, $"times as long, pair by pair ({label})", "×", [.. ratios]) { Aim = TargetRatio });
         }
     }
 }

@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Quorum.Bench;
 
 /// <summary>
-/// The table in results.md or docs/reference/benchmarks.md. Each heading names the benchmark that produced the rows below it.
+/// The table in results.md or docs/reference/benchmarks.md. In results.md, each heading names the benchmark that produced the rows below
+/// it.
 /// </summary>
 internal sealed partial class PublishedTable(string page)
 {
@@ -41,6 +42,10 @@ internal sealed partial class PublishedTable(string page)
     public string With(string preamble, IEnumerable<string> benchmarks, ILookup<string, string> measured)
     {
         var lines = benchmarks.SelectMany(benchmark => measured.Contains(benchmark) ? measured[benchmark] : Lines[benchmark]);
-        return $"{page[.._tableStart]}\n{preamble}\n{string.Join('\n', lines)}\n{page[_tableEnd..]}";
+        return With(preamble, lines);
     }
+
+    /// <summary>Returns the page with the whole table replaced.</summary>
+    public string With(string preamble, IEnumerable<string> lines) =>
+        $"{page[.._tableStart]}\n{preamble}\n{string.Join('\n', lines)}\n{page[_tableEnd..]}";
 }

@@ -18,7 +18,7 @@ public sealed class PublishedTableTests
         var page = File.ReadAllText(Path.Combine(Root, "docs", "reference", "benchmarks.md")).ReplaceLineEndings("\n");
 
         Assert.Equal(UsersTable.InsertInto(page, new(File.ReadAllText(Path.Combine(Bench, "results.md")))), page);
-        Assert.DoesNotMatch(@"\b(missed|met)\b", page);
+        Assert.DoesNotMatch(@"\b(missed|met|not measured)\b", page);
     }
 
     [Fact]

@@ -302,8 +302,8 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(move), old.CredentialHooks);
 
         Assert.True(run.Succeeded, run.Output);
-        // One change records the index's writes, and the other makes it writable.
-        Assert.Equal(2, exchanges.Count(each => each.Call.StartsWith("PUT ", StringComparison.Ordinal) && each.Call.Contains("plain")));
+        // The only change of the plain index makes it writable.
+        Assert.Single(exchanges, each => each.Call.StartsWith("PUT ", StringComparison.Ordinal) && each.Call.Contains("plain"));
         await RequireSurvivalUnderANewPolicyAsync("carts");
     }
 
