@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Certificates;
-using Quorum.Clients.Aws;
 using Quorum.Clients.Sharing;
 using Quorum.Cluster.Security;
 using Quorum.Foundation;
