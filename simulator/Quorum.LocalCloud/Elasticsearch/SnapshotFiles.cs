@@ -159,10 +159,14 @@ public sealed class SnapshotFiles(
             CausedBy("corrupt_state_exception", "codec header mismatch"));
     }
 
-    /// <summary>Returns true if the files of all snapshots were deleted behind the cluster's back, which disables a repository.</summary>
+    /// <summary>
+    /// Returns true if the files of all snapshots were deleted behind the cluster's back, which disables a repository. Backups are exempt:
+    /// they lie outside the embedded AWS's folder, so a copy of that folder lacks them, and must still work.
+    /// </summary>
     internal bool IsDisabled(ElasticsearchNode node, SnapshotRepository repository) =>
         repository.Snapshots.Count > 0
         && Folder(node, repository) is not null
+        && MountOf(node, repository)?.HoldsBackups() != true
         && !repository.Snapshots.Exists(snapshot => File.Exists(PathOf(node, repository, snapshot)));
 
     internal void RequireEnabled(ElasticsearchNode node, SnapshotRepository repository)
@@ -267,10 +271,16 @@ public sealed class SnapshotFiles(
         if (launchOf(node) is not { } launch) return null;
         if (repository.Type == "s3") return bucketOf(launch, repository);
         var full = FullPath(LocationOf(repository), Roots(node));
-        var mount = launch.Mounts.Where(each => Within(full, each.ContainerPath)).MaxBy(each => each.ContainerPath.Length);
+        var mount = MountOf(node, repository);
         return mount is null || launch.HostFolder(mount) is not { } host
             ? null
             : Path.Join(host, full[mount.ContainerPath.TrimEnd('/').Length..]);
+    }
+
+    private LaunchMount? MountOf(ElasticsearchNode node, SnapshotRepository repository)
+    {
+        var full = FullPath(LocationOf(repository), Roots(node));
+        return launchOf(node)?.Mounts.Where(each => Within(full, each.ContainerPath)).MaxBy(each => each.ContainerPath.Length);
     }
 
     // A relative location is below the first folder of path.repo. It is a path in a Linux container: on Windows, Path would add a drive.

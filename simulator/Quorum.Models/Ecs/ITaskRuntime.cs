@@ -104,10 +104,12 @@ public sealed record LaunchMount(string SourcePath, string ContainerPath, bool R
     /// <summary>Where an instance mounts its data volume.</summary>
     public const string DataPath = "/var/lib/quorum/data";
 
-    private const string SnapshotFolder = "snapshots";
+    private const string SnapshotFolder = "snapshots", BackupFolder = "backups";
 
     /// <summary>The backup buckets lie outside the folders of all profiles, so that they outlive each embedded AWS.</summary>
-    public static string BackupsBeside(string profileFolder) => Path.GetFullPath(Path.Combine(profileFolder, "..", "..", "backups"));
+    public static string BackupsBeside(string profileFolder) => Path.GetFullPath(Path.Combine(profileFolder, "..", "..", BackupFolder));
+
+    public bool HoldsBackups() => Path.GetFileName(SourcePath) == BackupFolder;
 
     /// <summary>
     /// Folder of this machine behind the path: the slot's volume, the snapshots or the backups. There is no other. The engine runs
