@@ -150,6 +150,9 @@ public sealed class ReleasedStateTests
         await build.RunAsync("LocalUp");
         await lab.UntilAsync(Lab.IsGreenAndComplete);
 
+        // The stored snapshot gets older every day. A Deploy would take a new one, but Rollback's smoke test would find it too old.
+        await build.RunAsync("Snapshot");
+
         await build.RunAsync("Rollback");
         await build.RunAsync("Deploy");
 

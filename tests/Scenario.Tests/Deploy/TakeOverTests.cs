@@ -161,7 +161,7 @@ public sealed class TakeOverTests : LabScenario
                 "create dns-authority", "create parameter-initial-masters", "create tunnel-document",
                 "update SLOT-group targetGroupArns", "update SLOT-template userData",
                 "update bastion-template userData", "update dashboard dashboardBody", "update policy-boundary policy",
-                "update policy-execution policy", "update smoke-document content",
+                "update policy-execution policy", "update smoke-document content", "update snapshot-bucket-lifecycle rules",
             ],
             changes.Distinct().Order(StringComparer.Ordinal));
 
