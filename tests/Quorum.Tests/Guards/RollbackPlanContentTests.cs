@@ -52,6 +52,16 @@ public sealed class RollbackPlanContentTests
     }
 
     [Fact]
+    public void Secret_OfADeploymentThatNoSlotRunsNow_CountsAsAdded()
+    {
+        var revisions = new Dictionary<string, Revision> { [Slot] = RevisionOf("same") };
+
+        var plan = PlanOf(revisions, revisions, stored: "added=1", deployed: "added=1");
+
+        Assert.Equal("added", Assert.Single(plan.AddedSecrets).Key);
+    }
+
+    [Fact]
     public void Rollback_ToADeletedRevision_IsRefused()
     {
         var plan = PlanOf(new() { [Master] = RevisionOf("old") }, new() { [Slot] = RevisionOf("new") }, deleted: Slot);
@@ -113,12 +123,20 @@ public sealed class RollbackPlanContentTests
 
     /// <summary>Returns a plan for a cluster without a TLS state.</summary>
     private static RollbackPlan PlanOf(
-        Dictionary<string, Revision> previous, Dictionary<string, Revision> current, string stored = "", params string[] deleted)
+        Dictionary<string, Revision> previous,
+        Dictionary<string, Revision> current,
+        string stored = "",
+        string deployed = "",
+        params string[] deleted)
     {
         return new()
         {
             Infra = Outputs,
-            Change = new() { Revisions = previous.Keys.Concat(deleted).ToDictionary(slot => slot, slot => $"{slot}:1") },
+            Change = new()
+            {
+                Revisions = previous.Keys.Concat(deleted).ToDictionary(slot => slot, slot => $"{slot}:1"),
+                Secrets = Versions(deployed),
+            },
             PreviousRevisions = previous,
             CurrentRevisions = current,
             Services = Outputs.Slots.ToDictionary(slot => slot.Name, _ => SlotService.Absent),

@@ -59,6 +59,41 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     }
 
     [Fact]
+    public async Task Advice_NeverRestoresASecretThatAnEarlierRollbackSuspected()
+    {
+        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var current = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
+        var previous = current[Slot].WithSecrets(new Dictionary<string, long> { ["suspect"] = 1, ["trusted"] = 1 }, cluster.Infra);
+        var deployed = new Deployed { SuspectSecrets = new Dictionary<string, long> { ["suspect"] = 1 } };
+        var plan = new RollbackPlan
+        {
+            Infra = cluster.Infra,
+            Change = new(),
+            PreviousRevisions = new Dictionary<string, Revision> { [Slot] = previous },
+            CurrentRevisions = current,
+            Services = current.Keys.ToDictionary(slot => slot, _ => SlotService.Absent),
+            InstanceTypes = cluster.Infra.Slots.ToLookup(slot => slot.Name, slot => slot.InstanceType),
+            StoredSecrets = new Dictionary<string, long> { ["suspect"] = 2, ["trusted"] = 2 },
+            Tls = null,
+            PreviousPlatforms = null,
+            AllowsDowngrade = false,
+        };
+
+        var advice = string.Join('\n', new RollbackRun(cluster, new(deployed, new()), null, plan).RestoreSecretsAdvice);
+
+        Assert.Contains("--keystore-setting trusted", advice);
+        Assert.DoesNotContain("suspect", advice);
+    }
+
+    [Fact]
+    public async Task UnfinishedWork_ThatIsNoDeployment_DoesNotMakeTheTargetAmbiguous()
+    {
+        await Context.UnfinishedWorkStore.WriteAsync([new("RestoreData", "ada", Lab.Clock.Now), new("Deploy", "bob", Lab.Clock.Now)]);
+
+        Assert.Equal("Deploy", (await RollbackRun.FindUnfinishedDeploymentAsync(Context, Lab.Cancellation))?.Command);
+    }
+
+    [Fact]
     [FromNothing]
     public void Value_OfAnEarlierFailedAttempt_IsNoCorrection()
     {

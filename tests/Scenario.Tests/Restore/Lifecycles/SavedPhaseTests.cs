@@ -283,7 +283,6 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Move_OfIndicesWithoutAPolicy_MarksOnlyTheOneWithASavedStep()
     {
         await using var old = await OldLab.StartNextToAsync(Lab);

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Scenarios.Snapshots;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Restore.Lifecycles;
@@ -120,6 +122,20 @@ public sealed class StreamMemberTests : LifecycleScenario
         Assert.DoesNotMatch("exclude|lifecycle.name", await Lab.SendAsync("GET", "/copy-events/_settings?flat_settings=true"));
         await series.RequireRolloverAsync();
         Assert.DoesNotContain("exclude", await Lab.SendAsync("GET", "/events/_settings"));
+    }
+
+    [Fact]
+    public async Task ShrunkenBackingIndex_ThatMatchesAPattern_IsReplacedOnlyWithItsStream()
+    {
+        var series = new ManagedSeries(Lab, "events", isStream: true);
+        await series.BeginAsync();
+        Assert.StartsWith("shrink-", await series.ShrinkAsync());
+        var client = await Lab.ClientAsync();
+        var target = await RestoreSite.ReadAsync(client, Lab.Cancellation);
+
+        var (data, _) = await ReplacedData.ReadAsync(client, RestoreRequest.Read(indices: "shrink-*+events"), target, Lab.Cancellation);
+
+        Assert.Equal(["events"], data.Names);
     }
 
     private async Task<ManagedSeries> SnapshotAndDeleteStreamAsync()
