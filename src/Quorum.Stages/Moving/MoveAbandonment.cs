@@ -75,7 +75,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
 
     private async Task<StageOutcome> DeleteAsync(UnfinishedMove move)
     {
-        foreach (var batch in ElasticsearchClient.InBatches(move.Indices)) await client.DeleteIndexAsync(batch, run.Cancellation);
+        await client.DeleteIndicesAsync(move.Indices, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up, and deleted {RestoreSelection.Listed(move.Indices)} from this cluster");
     }
 

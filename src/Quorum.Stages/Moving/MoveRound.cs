@@ -158,7 +158,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     private async Task<StageOutcome> FinishRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> resyncedIndices)
     {
-        await MovedIndices.DeleteAsync(plan.DeletedAtSource);
+        await client.DeleteIndicesAsync(plan.DeletedAtSource, run.Cancellation);
         run.Progress.Report(new("copies", "recording what was restored"));
         await MovedIndices.RecordRestoredAsync(plan.Snapshot);
         await AwaitReplicasAsync(plan);
@@ -194,7 +194,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
         // because a policy may need an alias.
-        await MovedIndices.DeleteAsync(plan.DeletedAtSource);
+        await client.DeleteIndicesAsync(plan.DeletedAtSource, run.Cancellation);
         var cutover = new Cutover(client, plan, Warn, run.Cancellation);
         await cutover.AddAliasesAsync();
         await cutover.RecordPoliciesAsync(copies);

@@ -55,7 +55,7 @@ internal sealed class MovedIndices(
 
         var copies = pending.FindAll(index => plan.MarkOf(index) is not null);
         var toRecreate = copies.FindAll(plan.ShardCountDiffers);
-        await DeleteAsync(toRecreate);
+        await client.DeleteIndicesAsync(toRecreate, cancellation);
         var batches = ElasticsearchClient.InBatches(copies.Except(toRecreate));
         await Concurrently.ForEachAsync(batches, batch => client.CloseIndexAsync(batch, cancellation), cancellation);
 
@@ -93,11 +93,6 @@ internal sealed class MovedIndices(
         }
 
         await client.ChangeSettingsOfAsync(changes, cancellation);
-    }
-
-    public async Task DeleteAsync(IEnumerable<string> copies)
-    {
-        foreach (var batch in ElasticsearchClient.InBatches(copies)) await client.DeleteIndexAsync(batch, cancellation);
     }
 
     /// <summary>Returns the number of indices whose move is not finished.</summary>
@@ -199,7 +194,7 @@ internal sealed class MovedIndices(
     {
         var halfRestored = (await ReadMarkedIndicesAsync())
             .Where(each => failed.Contains(each.Index.Name) && each.Mark.WriteCount is null && each.Index.IsOn(MoveMark.BlockSetting));
-        await DeleteAsync(halfRestored.Select(each => each.Index.Name));
+        await client.DeleteIndicesAsync(halfRestored.Select(each => each.Index.Name), cancellation);
     }
 
     private Task RemoveArchivedAsync(List<(IndexSettings Index, MoveMark Mark)> marked)

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Moving;
 using Quorum.Pipeline;
 using Quorum.Restore;
@@ -84,6 +85,29 @@ public sealed class IndexGuardTests : GuardScenario
         Assert.Contains("which ILM created", (await Lab.RunAsync(restore)).Output);
         Lab.SetInfraOption("allow", null);
         await Lab.MustAsync($"{restore} --allow {first}+{second}");
+    }
+
+    [Fact]
+    public async Task Restore_ReplacesTheOtherIndicesIfOneIsDeletedAfterThePlan()
+    {
+        var client = await Lab.ClientAsync();
+        foreach (var index in (string[])["logs-1", "logs-2"]) await client.CreateIndexAsync(index, 1, 1, Lab.Cancellation);
+        await SaveAsOldClusterAsync();
+        await Lab.SendAsync("PUT", "/logs-2/_doc/later?refresh=true", "{}");
+        const string restore = $"RestoreData --restore-from old/ --restore-indices logs-* --restore-replace --confirm {Lab.ClusterName}";
+
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(restore), new() { OnOutput = DeleteTheFirstIndex });
+
+        Assert.True(run.Succeeded, run.Output);
+        Assert.Equal(0, await client.CountAsync("logs-2", Lab.Cancellation));
+
+        void DeleteTheFirstIndex(string printed)
+        {
+            if (!printed.Contains("with all their documents", StringComparison.Ordinal)) return;
+
+            var model = Lab.World.Get<SimulatedNodes>().Model;
+            Lab.World.Do(() => model.DeleteIndex(model.Cluster!.Master!, "logs-1"));
+        }
     }
 
     [Fact]

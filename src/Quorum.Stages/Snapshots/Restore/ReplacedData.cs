@@ -59,6 +59,6 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
     {
         foreach (var stream in Streams)
             await client.PutOrDeleteDefinitionAsync($"/_data_stream/{Uri.EscapeDataString(stream)}", body: null, cancellation);
-        foreach (var batch in ElasticsearchClient.InBatches(Indices)) await client.DeleteIndexAsync(batch, cancellation);
+        await client.DeleteIndicesAsync(Indices, cancellation);
     }
 }

@@ -67,6 +67,13 @@ public sealed partial class ElasticsearchClient
     /// <summary>Deletes the index if it exists.</summary>
     public Task DeleteIndexAsync(string index, CancellationToken cancellation) => DeleteAsync($"/{Escape(index)}", cancellation);
 
+    /// <summary>Deletes those of the indices that exist, many with each request.</summary>
+    internal async Task DeleteIndicesAsync(IEnumerable<string> indices, CancellationToken cancellation)
+    {
+        // By default, Elasticsearch deletes none of the indices if one of them is missing.
+        foreach (var batch in InBatches(indices)) await DeleteAsync($"/{Escape(batch)}?ignore_unavailable=true", cancellation);
+    }
+
     /// <summary>Blocks writing and deleting documents of the index. The index itself can still be deleted.</summary>
     public Task BlockWritesAsync(string index, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_settings", new JsonObject { ["index.blocks.write"] = true }, cancellation);
