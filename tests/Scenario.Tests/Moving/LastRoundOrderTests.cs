@@ -1,3 +1,4 @@
+using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Snapshots.Lifecycles;
 using Quorum.Testing.Machine;
 
@@ -77,6 +78,28 @@ public sealed class LastRoundOrderTests : LabScenario
         await Lab.MustAsync($"MoveIn --move-from {repository} --move-snapshot last --move-last");
 
         Assert.Equal("", await SettingAsync("frozen", "index.blocks.read_only"));
+    }
+
+    [Fact]
+    public async Task LastRound_WhoseRestoreOfOneIndexIsRefused_RestoresTheOtherAndKeepsItReadOnly()
+    {
+        await using var old = await OldLab.StartNextToAsync(Lab);
+        await old.Client.SendAsync("PUT", "/shop-0");
+        await old.Client.SendAsync("PUT", "/shop-1");
+        var repository = await old.AddRepositoryAsync("backups");
+        await old.SnapshotAsync("backups", "last");
+        var model = Lab.World.Get<SimulatedNodes>().Model;
+
+        var refused = await RunAsync(old, $"MoveIn --move-from {repository} --move-snapshot last --move-last", TakeANameAfterThePlan);
+
+        Assert.Matches(@"(?s)Some indices could not be restored.*shop-0.*an open index", refused.Output);
+        Assert.Equal("true", await SettingAsync("shop-1", WriteBlock));
+
+        void TakeANameAfterThePlan(string printed)
+        {
+            if (printed.Contains("shop-0", StringComparison.Ordinal) && model.Cluster!.Index("shop-0") is null)
+                Lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "shop-0"));
+        }
     }
 
     /// <returns>The command that runs another round.</returns>

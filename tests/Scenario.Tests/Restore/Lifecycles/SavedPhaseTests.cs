@@ -1,6 +1,7 @@
 using Quorum.Scenarios.Logins.Shippers;
 using Quorum.Scenarios.Moving;
 using Quorum.Scenarios.Snapshots;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Restore.Lifecycles;
 
@@ -84,6 +85,25 @@ public sealed class SavedPhaseTests : LifecycleScenario
 
         Assert.Contains("made the retention of both count from now", run.Output);
         Assert.Contains("origination_date", await Lab.SendAsync("GET", $"/{old}/_settings"));
+    }
+
+    [Fact]
+    public async Task BackingIndex_WhoseRestoreIsKilledAsItLosesItsPolicy_IsAlreadyKeptFromItsStreamsRetention()
+    {
+        var logs = new LogSeries(Lab, "both");
+        await Ilm.PausePollsAsync();
+        await Ilm.PutPolicyAsync("brief", Ilm.DeletePhase("0ms"));
+        var old = await logs.BeginAsync(shards: 1, """{"lifecycle":{"data_retention":"30m"},"settings":{"lifecycle.name":"brief"}}""");
+        var newest = await logs.RollOverAsync();
+        await Ilm.UntilStepAsync(old, $"delete/{Ilm.LeasesStep}");
+        await Lab.MustAsync("Snapshot");
+        await Ilm.DeleteAllDataAsync();
+        var runner = new Runner { DiesAfterWrite = $"POST /{old}%2C{newest}/_ilm/remove" };
+
+        await runner.RunAsync(() => Lab.MustAsync("RestoreData --restore-indices both"));
+
+        Assert.True(runner.IsDead, Lab.Transcript);
+        Assert.Contains("index.lifecycle.origination_date", await Lab.SendAsync("GET", $"/{old}/_settings?flat_settings=true"));
     }
 
     [Theory]
