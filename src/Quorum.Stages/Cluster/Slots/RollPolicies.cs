@@ -21,7 +21,7 @@ public static class RollPolicies
         UnreadPatience = TimeSpan.FromSeconds(10),
         StaleReadWindow = TimeSpan.FromSeconds(2),
 
-        // Real nodes share this machine's processor with the polls, so faster polls would make clients wait longer when a node stops.
+        // Real nodes share this machine's processor with the polls, so the shortest interval is the same as on AWS.
         Poll = new PollPolicy { Longest = TimeSpan.FromMilliseconds(500), Watching = TimeSpan.FromSeconds(4) },
         Lock = new LockPolicy { HeartbeatEvery = TimeSpan.FromSeconds(5), Expiry = TimeSpan.FromSeconds(20) },
     };
