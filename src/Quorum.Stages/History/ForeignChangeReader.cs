@@ -53,7 +53,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (divergences is []) return [];
 
         // Applying the same definitions again cannot undo this checkout's own edits, so the cluster need not be read.
-        var isUnchanged = Deployed.Logins is null && Deployed.Definitions?.Content == ClusterDeclarations.HashOf(context.Desired.Declared);
+        var isUnchanged = Deployed.HasDefinitions(ClusterDeclarations.HashOf(context.Desired.Declared));
         if (isUnchanged && divergences.TrueForAll(divergence => divergence.IsFromOwnEdits)) return [];
 
         var removals = await new Removals(context).FindInDefinitionsAsync(cluster, cancellation);

@@ -1,6 +1,6 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using Quorum.Foundation;
+using Quorum.Registry;
 
 namespace Quorum.Images;
 
@@ -43,7 +43,7 @@ internal sealed class PlatformBase(HttpClient http, DockerLogins logins)
             var body = await response.Content.ReadAsByteArrayAsync(limit.Token);
 
             // The pin holds for the platform's image only if this is the pinned index.
-            var isPinned = $"sha256:{Convert.ToHexStringLower(SHA256.HashData(body))}" == digest;
+            var isPinned = OciRegistry.Digest(body) == digest;
             return isPinned ? JsonSerializer.Deserialize<ImageIndex>(body, JsonSerializerOptions.Web) : null;
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or StageException or OperationCanceledException)

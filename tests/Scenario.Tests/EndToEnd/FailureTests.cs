@@ -73,11 +73,11 @@ internal static class FailureTests
     {
         var halted = await HaltAtABrokenVersionAsync(lab);
         var wayOut = string.Join('\n', halted.Failure!.Next);
-        Require(wayOut.Length > 0, "it names no way out");
+        Require(wayOut.Length > 0, "it names no next step");
         var health = await (await lab.ClientAsync()).HealthAsync(lab.Cancellation);
         var cluster = $"the cluster is {health.Status} with {health.NumberOfNodes} nodes";
         Require(health is { NumberOfNodes: 5, Status: not HealthStatus.Red }, cluster);
-        return new($"halted at {halted.Roll!.Touched[0]}, {cluster}; way out: {wayOut}", Seconds: halted.Roll.Seconds);
+        return new($"halted at {halted.Roll!.Touched[0]}, {cluster}; next step: {wayOut}", Seconds: halted.Roll.Seconds);
     }
 
     internal static async Task<DeployRun> HaltAtABrokenVersionAsync(Lab lab)

@@ -98,6 +98,9 @@ internal sealed record Deployed
     private static bool IsOfEditsOnly(Rejection rejection) =>
         rejection.Bad.Commit is { EditedCheckoutId: not null } bad && bad.Id == rejection.Good?.Commit?.Id;
 
+    /// <summary>Returns true if the definitions with this hash are deployed, and no later deployment has changed logins.</summary>
+    public bool HasDefinitions(string hash) => Logins is null && Definitions?.Content == hash;
+
     /// <summary>Returns the id of the manifest that a step of this kind would replace.</summary>
     public string? ManifestOf(StepKind kind) => kind switch
     {

@@ -109,7 +109,7 @@ internal sealed class ClusterDeclarations(StageContext context)
     public async Task<bool> MayHaveChangedAsync(CancellationToken cancellation)
     {
         var deployed = await context.Deployed.ReadAsync(cancellation);
-        return deployed.Logins is not null || deployed.Definitions?.Content != HashOf(_declared);
+        return !deployed.HasDefinitions(HashOf(_declared));
     }
 
     /// <inheritdoc cref="DeclarationsDeployer.ApplyLoginsAsync"/>

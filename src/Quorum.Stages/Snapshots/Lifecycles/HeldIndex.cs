@@ -7,7 +7,7 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Snapshots.Lifecycles;
 
-/// <summary>Decides whether a restored index goes on with its policy, begins it again, or loses it. This sends no requests.</summary>
+/// <summary>Decides whether a restored index continues its policy, restarts it, or loses it. This sends no requests.</summary>
 internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progress, DateTimeOffset Now)
 {
     public LifecycleMark Mark { get; } = LifecycleMark.Of(Index, Progress);
@@ -87,7 +87,7 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         }
     }
 
-    /// <summary>Returns true if ILM would soon delete the index under this retention, if it simply went on from its saved step.</summary>
+    /// <summary>Returns true if ILM would soon delete the index under this retention, if it continued from its saved step.</summary>
     public bool WouldExpireUnder(string? retention)
     {
         var waitsForRollover = PolicyRollsOver && !HasRolledOver && Progress.FinalDate is null;
