@@ -167,9 +167,11 @@ internal sealed partial class PlayedRunner(
 
         // The real one reads the command, and reaches nobody.
         if (ProcessRun.OnPath("aws") is { } aws)
-            Double(
-                "bin/aws",
-                $"AWS_MAX_ATTEMPTS=1 '{aws}' \"$@\" --no-sign-request --endpoint-url http://127.0.0.1:1 2>&1 | tee /dev/stderr | grep -q 'Could not connect to the endpoint'");
+            Double("bin/aws", $"""
+                [ "$1" != configure ] || AWS_CONFIG_FILE="$HOME/.aws/config" exec '{aws}' "$@"
+                AWS_MAX_ATTEMPTS=1 '{aws}' "$@" --no-sign-request --endpoint-url http://127.0.0.1:1 2>&1 |
+                  tee /dev/stderr | grep -q 'Could not connect to the endpoint'
+                """);
         return "";
     }
 
