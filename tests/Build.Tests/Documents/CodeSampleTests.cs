@@ -20,6 +20,15 @@ public sealed partial class CodeSampleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public void Sample_ThatAnApplicationGets_CompilesWithoutQuorum()
+    {
+        var sample = Path.Combine(ProcessRun.Repository, "src", "Quorum.Stages", "Logins", "Samples", "hello.cs.txt");
+
+        Assert.Empty(CompiledBuild.ErrorsOfSingleFile(File.ReadAllText(sample)));
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task SingleStages_AsTheCompleteBuild_RollsACluster()
     {

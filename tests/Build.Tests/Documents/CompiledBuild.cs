@@ -21,6 +21,10 @@ internal sealed class CompiledBuild
     private static readonly string[] PublicAssemblies =
         ["Quorum.Build.dll", "Quorum.Infra.dll", "Nuke.*.dll", "Pulumi*.dll", "Serilog.dll"];
 
+    /// <summary>A program that <c>dotnet run</c> starts from a single file may begin with lines such as <c>#:property</c>.</summary>
+    private static readonly CSharpParseOptions AllowingFileDirectives =
+        CSharpParseOptions.Default.WithFeatures([new("FileBasedProgram", "true")]);
+
     private readonly RepositoryCopy _copy;
 
     public CompiledBuild(RepositoryCopy copy)
@@ -40,6 +44,10 @@ internal sealed class CompiledBuild
         foreach (var entry in Directory.EnumerateFileSystemEntries(Path.Combine(ProcessRun.Repository, Output)))
             File.CreateSymbolicLink(copy.At($"{Output}/{Path.GetFileName(entry)}"), entry);
     }
+
+    /// <summary>Returns the compiler's errors for a program that may use nothing but .NET itself.</summary>
+    public static IEnumerable<Diagnostic> ErrorsOfSingleFile(string code) =>
+        CreateCompilation("program", OutputKind.ConsoleApplication, [code], packages: []).GetDiagnostics().Where(IsError);
 
     /// <summary>Compiles the text of a <c>build/Build.cs</c>. Call it before the first run.</summary>
     /// <param name="references">Assemblies to reference in addition to those that a team can use.</param>
@@ -79,24 +87,31 @@ internal sealed class CompiledBuild
 
     private static string GlobalUsings(IEnumerable<string> names) => string.Concat(names.Select(name => $"global using {name};"));
 
-    private void Compile(string assembly, OutputKind kind, string[] sources, string[] references)
+    private static CSharpCompilation CreateCompilation(string assembly, OutputKind kind, string[] sources, IEnumerable<string> packages)
     {
         var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var framework = Directory.GetFiles(runtime, "System*.dll")
             .Where(file => !file.EndsWith(".Native.dll", StringComparison.Ordinal))
             .Append(Path.Combine(runtime, "netstandard.dll"));
-        var packages = references.SelectMany(pattern => Directory.GetFiles(_copy.At(Output), pattern));
-        var compilation = CSharpCompilation.Create(
+        return CSharpCompilation.Create(
             assembly,
-            sources.Append(GlobalUsings(ImplicitUsings)).Select(code => CSharpSyntaxTree.ParseText(code)),
+            sources.Append(GlobalUsings(ImplicitUsings)).Select(code => CSharpSyntaxTree.ParseText(code, AllowingFileDirectives)),
             framework.Concat(packages).Select(file => MetadataReference.CreateFromFile(file)),
             new CSharpCompilationOptions(kind, nullableContextOptions: NullableContextOptions.Enable));
+    }
+
+    private static bool IsError(Diagnostic diagnostic) => diagnostic.Severity == DiagnosticSeverity.Error;
+
+    private void Compile(string assembly, OutputKind kind, string[] sources, string[] references)
+    {
+        var packages = references.SelectMany(pattern => Directory.GetFiles(_copy.At(Output), pattern));
+        var compilation = CreateCompilation(assembly, kind, sources, packages);
 
         // Delete the symbolic link first, because writing through it would overwrite Quorum's own build.
         var target = _copy.At($"{Output}/{assembly}.dll");
         File.Delete(target);
         var result = compilation.Emit(target);
 
-        Assert.Empty(result.Diagnostics.Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
+        Assert.Empty(result.Diagnostics.Where(IsError));
     }
 }
