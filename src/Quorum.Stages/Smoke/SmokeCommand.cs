@@ -52,7 +52,14 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// <exception cref="StageException">A check has failed. The exception carries the <see cref="SmokeResult"/>.</exception>
     public override Task<StageOutcome> RunAsync(CommandRun run) => TestAndReportAsync(run, WriteProbe);
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, allowsWrites: false);
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        // The cluster still has the fault that the rollback would undo, so a test would make the dry run fail.
+        if (run.Results.Of<PlannedRollback>() is not null)
+            return StageOutcome.Planned(Name, "would test the cluster after the rollback; to test it now, run Smoke");
+
+        return await TestAndReportAsync(run, allowsWrites: false);
+    }
 
     /// <summary>Returns the digest of the image that must be running, or null if any image is accepted.</summary>
     protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.RolledBack?.Image ?? run.Results.Pushed)?.Digest;

@@ -96,6 +96,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         Announce(run, rollback);
         foreach (var line in text.Split('\n')) run.Output.Say(line.TrimEnd());
+        run.Results.Store(new PlannedRollback());
 
         var summary =
             $"would roll back {rollback.Notice.DeploymentName} on {Words.List(rollback.RemainingSlots(), none: "the stopped slots")}";

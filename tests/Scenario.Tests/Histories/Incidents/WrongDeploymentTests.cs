@@ -40,8 +40,10 @@ public sealed class WrongDeploymentTests : IncidentScenario
         var originalConfig = File.ReadAllText(Lab.ConfigPath);
         var push = await PushAsync(() => Lab.Set("SlotsPerZone", "2"), nodesStart ? LengthenTheQueue : () => Lab.BreakConfiguration());
 
+        var dryRun = await OutputOfAsync("Rollback --dry-run");
         await Lab.MustAsync("Rollback");
 
+        Assert.Contains("would test the cluster after the rollback", dryRun);
         var actual = await ActualCluster.ReadAsync(Lab);
         Assert.Equal(("70mb", ""), (actual[Aspect.Recovery], actual[Aspect.Queue]));
         Assert.Equal(6, (await Lab.TasksAsync()).Count);
