@@ -86,7 +86,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.PrimaryStatisticsAsync([], default));
         await Call(() => Client.RestoredShardsAsync(["mended"], default));
         await Call(() => Client.AllowWritesAsync("mended", default));
-        await Client.DeleteIndexAsync("mended", default);
+        await Call(() => Client.DeleteIndicesAsync(["mended", "missing"], default));
     }
 
     private async Task CallSecurityApisAsync()
