@@ -12,6 +12,7 @@ public sealed class FirstYearTests : LabScenario
     private const string AnnCommand = "./build.sh Reader --reader-name ann";
 
     private readonly Page _accessPage = new("docs/guides/access.md");
+    private readonly Page _linkedExample = new("docs/guides/cluster-folder.md#An example");
 
     private readonly Page _page = new(
         "docs/guides/access.md#Find a busy node",
@@ -23,7 +24,7 @@ public sealed class FirstYearTests : LabScenario
     public async Task Page_TaskByTask_EndsWithTheDataInAnotherAccount()
     {
         var old = Lab;
-        foreach (var (path, text) in _page.Files) old.Copy.Write(path, text);
+        foreach (var (path, text) in _linkedExample.Files) old.Copy.Write(path, text);
         await old.MustAsync("Deploy --elasticsearch-version 8.16.4");
         await RunLoginCommandAsync(old, _page.Take(ShopCommand));
         await RunLoginCommandAsync(old, _accessPage.Take($"{AnnCommand} --reader-indices \"shop-*\""));
