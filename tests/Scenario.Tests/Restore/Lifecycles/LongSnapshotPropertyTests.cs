@@ -42,6 +42,7 @@ public sealed class LongSnapshotPropertyTests
         await lab.AdvanceTimeAsync(Wait);
         await ilm.WaitForThreePollsAsync();
         foreach (var history in histories) await history.RequireNewDocumentsAsync();
+        foreach (var history in histories) await history.RequireRetentionOfTheOldestIndexAsync();
 
         bool Toss() => random.NextUInt64() % 2 == 0;
     }
@@ -51,6 +52,7 @@ public sealed class LongSnapshotPropertyTests
         private readonly Ilm _ilm = new(lab);
         private readonly Dictionary<string, long> _saved = [];
         private string _writeIndex = "";
+        private bool _hasOnlyTheOldestIndex = true;
 
         public ManagedSeries Series { get; } = new(lab, $"s{(char)('a' + number)}", flags.IsStream) { Replicas = 2 };
 
@@ -80,7 +82,9 @@ public sealed class LongSnapshotPropertyTests
             foreach (var (index, count) in _saved)
             {
                 var isNamed = warnings.Any(line => line.Contains(index));
-                Assert.True(isNamed || await CountAsync(index) >= count, $"{index} of {flags} is gone unnamed:\n{run.Output}");
+                var restored = await CountAsync(index);
+                Assert.True(isNamed || restored >= count, $"{index} of {flags} is gone unnamed:\n{run.Output}");
+                if (index != Series.FirstIndex && restored > 0) _hasOnlyTheOldestIndex = false;
             }
         }
 
@@ -90,10 +94,20 @@ public sealed class LongSnapshotPropertyTests
             _writeIndex = await _ilm.WriteAsync(Series.Name, NewDocuments);
         }
 
-        public async Task RequireNewDocumentsAsync()
-        {
+        public async Task RequireNewDocumentsAsync() =>
             Assert.True(await CountAsync(_writeIndex) >= NewDocuments, $"ILM has deleted the new documents of {flags}");
-            Assert.Equal(0, await CountAsync(Series.FirstIndex));
+
+        public async Task RequireRetentionOfTheOldestIndexAsync()
+        {
+            var oldest = await _ilm.ExplainAsync(Series.FirstIndex);
+            if (flags.IsStream && _hasOnlyTheOldestIndex)
+            {
+                // It was the stream's write index after the restore, so clients may have written to it, and its age began again.
+                Assert.Equal((Series.Name, $"{Wait.Days}d"), ($"{oldest?["policy"]}", $"{oldest?["age"]}"));
+                return;
+            }
+
+            Assert.True(oldest is null, $"ILM has not deleted the oldest index of {flags}: {oldest}");
         }
 
         /// <summary>Counts the documents of an index, or of the shrunken index that has replaced it.</summary>
