@@ -14,14 +14,14 @@ internal static class FailureTests
 {
     private static readonly TimeSpan EcsDetectionDelay = TimeSpan.FromSeconds(10);
 
-    /// <summary>Step of a roll by the words its progress begins with, in the order they come.</summary>
+    /// <summary>The steps of a roll, in order, each with words that only its progress line contains.</summary>
     private static readonly (string Step, string ProgressText)[] Steps =
     [
         ("prepare", "keep the shard copies on"),
-        ("stop", "stop "),
-        ("recover", "let shards move again"), // Listed early, because its text "restart of" also matches "start ".
-        ("start", "start "),
-        ("join", "waiting for es-"),
+        ("stop", "stop es-"),
+        ("start", "start es-"),
+        ("join", " to join"),
+        ("recover", "let shards move again"),
         ("close", "rejoined and recovered"),
     ];
 
@@ -98,12 +98,29 @@ internal static class FailureTests
         }
     }
 
-    // One roll, one killed node for each kind of step, each only after the cluster has recovered from the last.
+    // A kill waits until the cluster has recovered from the previous one, so the number of kills in a roll depends on the machine's speed.
     private static async Task<EndToEndResult> KillNodeEachStepAsync(Lab lab)
     {
         var killedSlotByStep = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var rolls = new List<DeployRun>();
+        while (Steps.Select(each => each.Step).Except(killedSlotByStep.Keys).ToList() is [_, ..] remaining)
+        {
+            lab.SetNodeSetting($"indices.recovery.max_concurrent_file_chunks: {3 + rolls.Count}");
+            rolls.Add(await RollWithKillsAsync(lab, killedSlotByStep));
+            Require(remaining.Any(killedSlotByStep.ContainsKey), $"a whole roll had none of these steps: {string.Join(", ", remaining)}");
+        }
+
+        var kills = string.Join(", ", killedSlotByStep.Select(pair => $"{pair.Key}: {pair.Value}"));
+        return new(
+            $"{killedSlotByStep.Count} kinds of steps struck in {rolls.Count} rolls ({kills})",
+            rolls[^1].Proof,
+            rolls.Sum(run => run.Roll?.Seconds));
+    }
+
+    /// <summary>Deploys, and kills a node at the kinds of step that have had no kill yet.</summary>
+    private static async Task<DeployRun> RollWithKillsAsync(Lab lab, ConcurrentDictionary<string, string> killedSlotByStep)
+    {
         var kills = new List<Task>();
-        lab.SetNodeSetting("indices.recovery.max_concurrent_file_chunks: 3");
         var run = await lab.TryDeployAsync(hooks: PrintedProgress.Watch(step =>
         {
             var kind = Steps.FirstOrDefault(each => step.State.Contains(each.ProgressText, StringComparison.Ordinal)).Step;
@@ -124,21 +141,13 @@ internal static class FailureTests
             // Halted is an honest end; run again it must go on.
             run = await lab.MustDeployAsync();
         }
-        Require(
-            killedSlotByStep.Count >= Steps.Length - 2,
-            $"only {killedSlotByStep.Count} kinds of steps were struck: {string.Join(", ", killedSlotByStep.Keys)}");
         if (run.Proof is { } proof)
         {
             Require(proof.Proved, $"{proof}");
             var summary = run.Outcomes.Single(outcome => outcome.Stage == "RollService").Summary;
             Require(summary.Contains(proof.Seen, StringComparison.Ordinal), $"the result does not tell what was seen: {summary}");
         }
-        return new(
-            $"{killedSlotByStep.Count} kinds of steps struck "
-                + $"({string.Join(", ", killedSlotByStep.Select(pair => $"{pair.Key}: {pair.Value}"))}); "
-                + $"{RollTests.FormatSets(run)}",
-            run.Proof,
-            run.Roll!.Seconds);
+        return run;
 
         async Task KillNodeAsync(string kind, string slot)
         {
