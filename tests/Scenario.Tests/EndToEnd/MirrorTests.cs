@@ -166,6 +166,16 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
 
         _variables["DOCKER_CONFIG"] = _copy.At("docker");
         await LogInAsync();
+        LinkDockerPlugins();
+    }
+
+    /// <summary>Docker finds a user's plugins in its configuration folder, and the containerd image store needs buildx for ARM.</summary>
+    private void LinkDockerPlugins()
+    {
+        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        var configuration = Environment.GetEnvironmentVariable("DOCKER_CONFIG") ?? Path.Combine(home, ".docker");
+        var plugins = Path.Combine(configuration, "cli-plugins");
+        if (Directory.Exists(plugins)) Directory.CreateSymbolicLink(_copy.At("docker/cli-plugins"), plugins);
     }
 
     private async Task FillRegistryAsync()
