@@ -25,7 +25,9 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
 
     private string Host => $"127.0.0.1:{_port}";
 
-    private string[] Images => [$"{Host}/elastic/elasticsearch/elasticsearch:{Version}", $"{Host}/elastic/kibana/kibana:{Version}"];
+    private string BaseRepository => $"{Host}/elastic/elasticsearch/elasticsearch";
+
+    private string[] Images => [$"{BaseRepository}:{Version}", $"{Host}/elastic/kibana/kibana:{Version}"];
 
     [Fact]
     [Trait("Trial", "mirror")]
@@ -70,7 +72,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
     public async Task Image_OnOneEngine_IsBuiltForOneArchitectureAndThenTheOther()
     {
         await StartRegistryAsync();
-        await PushIndexAsync();
+        var indexDigest = await PushIndexAsync();
         _copy.Configure(("ElasticsearchVersion", Version), ("BaseImage", Images[0]));
         await BuildAsync(succeeds: true, "PinBaseImage");
         await using var aws = await StartEmptyAccountAsync();
@@ -82,8 +84,13 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
 
         var built = (await DockerAsync("images", "--quiet", repository)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var architectures = await DockerAsync(["inspect", "--format", "{{.Architecture}}", .. built]);
+        var baseDigests = await DockerAsync("images", "--digests", "--format", "{{.Digest}}", BaseRepository);
         await DockerAsync(["rmi", .. built]);
         Assert.Equal(["amd64", "arm64"], architectures.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order());
+
+        // The containerd image store builds both images from the index's digest too, so there only the pulled digests show the fault.
+        Assert.Contains("sha256:", baseDigests);
+        Assert.DoesNotContain(indexDigest, baseDigests);
     }
 
     public async ValueTask DisposeAsync()
@@ -191,7 +198,8 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
     }
 
     /// <summary>Makes Elasticsearch's tag an index of two stub images, one for each architecture.</summary>
-    private async Task PushIndexAsync()
+    /// <returns>The digest of the index.</returns>
+    private async Task<string> PushIndexAsync()
     {
         string[] parts = [$"{Images[0]}-amd64", $"{Images[0]}-arm64"];
         foreach (var part in parts)
@@ -202,7 +210,8 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         }
 
         await DockerAsync(["manifest", "create", "--insecure", Images[0], .. parts]);
-        await DockerAsync("manifest", "push", "--insecure", Images[0]);
+        var pushed = await DockerAsync("manifest", "push", "--insecure", Images[0]);
+        return pushed.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1];
     }
 
     /// <summary>Writes the image by hand, because <c>docker import</c> of older engines ignores the architecture.</summary>
