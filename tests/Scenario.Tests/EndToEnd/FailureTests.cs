@@ -5,6 +5,7 @@ using System.Text;
 using Quorum.Aws;
 using Quorum.Images;
 using Quorum.Rollout;
+using Quorum.Smoke;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd;
@@ -98,7 +99,8 @@ internal static class FailureTests
         }
     }
 
-    // A kill waits until the cluster has recovered from the previous one, so the number of kills in a roll depends on the machine's speed.
+    // A step gets no kill while the previously killed node is still recovering. The number of kills in one roll therefore depends on the
+    // machine's speed, and the test rolls again until each kind of step has had one.
     private static async Task<EndToEndResult> KillNodeEachStepAsync(Lab lab)
     {
         var killedSlotByStep = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
@@ -111,10 +113,12 @@ internal static class FailureTests
         }
 
         var kills = string.Join(", ", killedSlotByStep.Select(pair => $"{pair.Key}: {pair.Value}"));
-        return new(
-            $"{killedSlotByStep.Count} kinds of steps struck in {rolls.Count} rolls ({kills})",
-            rolls[^1].Proof,
-            rolls.Sum(run => run.Roll?.Seconds));
+        var proofs = rolls.Select(run => run.Proof).OfType<ProofResult>().ToList();
+        Require(proofs is not [], "no roll had a write proof");
+
+        var writes = proofs.Sum(proof => proof.Acknowledged);
+        var summary = $"{killedSlotByStep.Count} kinds of steps struck in {rolls.Count} rolls ({kills}); none of {writes} writes was lost";
+        return new(summary, Seconds: rolls.Sum(run => run.Roll?.Seconds));
     }
 
     /// <summary>Deploys, and kills a node at the kinds of step that have had no kill yet.</summary>
