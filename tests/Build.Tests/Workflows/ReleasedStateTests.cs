@@ -67,7 +67,7 @@ public sealed class ReleasedStateTests
         var build = await OpenAsync(lab, release, "settled.tgz");
         await build.RunAsync("LocalUp");
         using var application = await lab.HttpAsync();
-        var oldExpiry = await lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
+        var oldExpiry = await RestartWithAgedCertificatesAsync(lab);
 
         await build.RunAsync("Deploy");
 
@@ -187,6 +187,21 @@ public sealed class ReleasedStateTests
         Directory.CreateDirectory(folder);
         await using var archive = new GZipStream(File.OpenRead(Path.Combine(Folder, release, name)), CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
+    }
+
+    /// <summary>
+    /// The stored tasks get older every day. Quorum correctly assumes that a task which started before a signing has an earlier
+    /// certificate, so without a restart the backdated certificates would one day no longer count as loaded.
+    /// </summary>
+    /// <returns>The certificates' expiry time.</returns>
+    private static async Task<DateTimeOffset> RestartWithAgedCertificatesAsync(Lab lab)
+    {
+        string[] slots = [.. Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Name)];
+        await lab.StopAsync(slots);
+        var expiresAt = await lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
+        await lab.StartSlotsAsync(slots);
+        await lab.UntilAsync(status => status.Health == HealthStatus.Green);
+        return expiresAt;
     }
 
     /// <summary>
