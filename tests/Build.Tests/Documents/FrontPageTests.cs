@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Settings;
 
@@ -15,6 +17,7 @@ public sealed class FrontPageTests
         await using var copy = new RepositoryCopy();
         var defaultPort = copy.Parameter("LocalPort");
         copy.Configure(("LocalPort", $"{copy.Port}"));
+        WriteCurrentVersionList(copy);
         var withoutDocker = new Dictionary<string, string?>
         {
             ["DOCKER_HOST"] = $"unix://{copy.At("no.sock")}",
@@ -67,5 +70,16 @@ public sealed class FrontPageTests
 
         Assert.True(plan.ExitCode == 0, plan.All);
         Assert.Contains("user shop", plan.All);
+    }
+
+    /// <summary>
+    /// A run warns when the list of versions is 60 days old, and when Elastic's support is about to end. The README shows neither warning.
+    /// </summary>
+    private static void WriteCurrentVersionList(RepositoryCopy copy)
+    {
+        var list = JsonNode.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, KnownVersionsFile.Name)))!;
+        list["asOf"] = DateTime.UtcNow.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        list["support"]!["ends"] = new JsonObject();
+        copy.Write(KnownVersionsFile.Name, list.ToJsonString());
     }
 }
