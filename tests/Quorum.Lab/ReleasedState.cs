@@ -18,7 +18,7 @@ namespace Quorum.Testing;
 internal sealed partial class ReleasedState
 {
     /// <summary>Most teams update from this release, so CI tests that update. The scheduled tests cover older releases.</summary>
-    public const string Newest = "6236dd42";
+    public const string Newest = "ed2be22d";
 
     private const string SsmJournalSection = "ssm";
 

@@ -36,6 +36,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("24e674f2", "1.3.0")]
     [InlineData("30a59eb7", "1.4.0")]
     [InlineData("6236dd42", "1.5.0")]
+    [InlineData("ed2be22d", "1.6.0")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {

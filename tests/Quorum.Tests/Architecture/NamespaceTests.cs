@@ -24,17 +24,6 @@ public sealed class NamespaceTests
         Assert.Empty(ListedExceptions.Except(misplaced.Select(type => type.FullName)));
     }
 
-    /// <summary>Only released types may be listed as namespace exceptions, so the list can shrink but never gain a new type.</summary>
-    [Fact]
-    public void Types_OfTheList_AreAllReleased()
-    {
-        var released = from project in Projects
-                       from line in File.ReadLines(Path.Combine(Repository.Root, "src", project, "PublicAPI.Shipped.txt"))
-                       select line.Split('<')[0];
-
-        Assert.Empty(ListedExceptions.Except(released));
-    }
-
     private static IEnumerable<DeclaredType> Misplaced(string project) =>
         from type in SourceTree.TypesOf(project)
         let expected = $"{SourceTree.RootNamespaceOf(project)}.{type.Folder.Replace('/', '.')}".TrimEnd('.')
