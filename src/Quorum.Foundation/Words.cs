@@ -22,6 +22,18 @@ internal static class Words
         return all.Count > max ? $"{shown} and {all.Count - max} more" : shown;
     }
 
+    /// <summary>Shortens a long text between two characters. Half of an emoji is not valid text, and cannot be written to a file.</summary>
+    /// <param name="maxLength">The maximum length of the part that is kept, in UTF-16 code units.</param>
+    /// <param name="mark">Is appended if something was cut off.</param>
+    public static string Cut(string text, int maxLength, string mark = "…")
+    {
+        if (text.Length <= maxLength) return text;
+
+        var length = 0;
+        for (var end = 0; end <= maxLength; end += StringInfo.GetNextTextElementLength(text, end)) length = end;
+        return text[..length] + mark;
+    }
+
     /// <summary>Spells out line breaks and control characters, so that a name cannot pose as another entry of a list.</summary>
     public static string OneLine(string text) =>
         string.Concat(text.Select(each => char.IsControl(each) || each is '\u2028' or '\u2029' ? CodePoint(each) : $"{each}"));

@@ -184,8 +184,10 @@ internal sealed class NodeGroupReader
     /// <returns>Always null, which the caller uses instead of the invalid value.</returns>
     private object? AddProblem(string input, string expectation)
     {
-        var line = input.ReplaceLineEndings(" ");
-        Problems.Add(new(Key, line.Length > MaxShownLength ? $"{line[..MaxShownLength]}…" : line, expectation));
+        // This package does not depend on Foundation, so it cannot call Words.Cut.
+        var line = new StringInfo(input.ReplaceLineEndings(" "));
+        var shown = line.LengthInTextElements > MaxShownLength ? $"{line.SubstringByTextElements(0, MaxShownLength)}…" : line.String;
+        Problems.Add(new(Key, shown, expectation));
         return null;
     }
 

@@ -86,5 +86,5 @@ internal sealed class ChangeText(QuorumSettings settings, string? deployedCommit
         return setting.Values is [[_, ..] only] ? only : $"[{Words.List(setting.Values)}]";
     }
 
-    private static string Shorten(string value) => Words.OneLine(value.Length > MaxValueLength ? $"{value[..MaxValueLength]}…" : value);
+    private static string Shorten(string value) => Words.OneLine(Words.Cut(value, MaxValueLength));
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Quorum.Access;
+using Quorum.Foundation;
 using Quorum.Infra.Components;
 
 namespace Quorum.Clients.Access;
@@ -22,7 +23,7 @@ internal sealed record BastionCall(
     /// </summary>
     private const int ReadTimeoutSeconds = 6;
 
-    public string Comment => string.Concat($"quorum {Id} {Description}".Take(MaxCommentLength));
+    public string Comment => Words.Cut($"quorum {Id} {Description}", MaxCommentLength, mark: "");
 
     public static string NewId() => Guid.NewGuid().ToString("N");
 

@@ -236,7 +236,7 @@ internal sealed record ElasticsearchAnswer(string Call, Uri Node, HttpStatusCode
 
     private string Beginning()
     {
-        var text = Encoding.UTF8.GetString(Bytes.AsSpan(0, Math.Min(Bytes.Length, ShownCharacters)));
+        var text = Words.Cut(Encoding.UTF8.GetString(Bytes), ShownCharacters, mark: "");
         return text.Length == 0 ? "(empty body)" : text.ReplaceLineEndings(" ");
     }
 }

@@ -32,7 +32,7 @@ internal static class ExitLog
         if (found.StartsWith('"')) found = found.Split("\"stacktrace\": [")[^1].Trim('"', ',');
 
         var cause = Redaction.Shared.Apply(found.Split(CausedBy)[^1]);
-        return cause[..Math.Min(cause.Length, MaxLength)];
+        return Words.Cut(cause, MaxLength, mark: "");
     }
 
     private static string? FindElasticsearchCause(List<string> lines)

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
 using Quorum.Cluster.Records;
+using Quorum.Foundation;
 using Quorum.Rollout;
 
 namespace Quorum.Roll;
@@ -27,7 +28,7 @@ public static class RollRecordText
             Id = record.RollId,
             Fingerprint = record.Fingerprint,
             Back = record.Direction == RollDirection.Back,
-            BackReason = Short(record.BackReason),
+            BackReason = Words.Cut(record.BackReason, MaxReason),
             Since = record.Since,
             Prefix = prefix,
             Version = $"{first?.Version}",
@@ -47,7 +48,7 @@ public static class RollRecordText
             Pace = Write(record.Pace),
             LastPace = Write(record.LastPace),
             End = record.End.ToString(),
-            EndReason = Short(record.EndReason),
+            EndReason = Words.Cut(record.EndReason, MaxReason),
         };
         foreach (var (slot, previous) in record.Previous.Index())
         {
@@ -156,8 +157,6 @@ public static class RollRecordText
         pace is [var data, var dataSeconds, var others, var otherSeconds]
             ? new RollPace((int)data, TimeSpan.FromSeconds(dataSeconds), (int)others, TimeSpan.FromSeconds(otherSeconds))
             : default;
-
-    private static string Short(string text) => text.Length <= MaxReason ? text : text[..MaxReason] + "…";
 
     internal sealed record Wire(
         string Id = "", string Fingerprint = "", bool Back = false, string BackReason = "", DateTimeOffset Since = default,

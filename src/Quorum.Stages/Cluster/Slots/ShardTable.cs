@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
 
@@ -81,7 +82,7 @@ public sealed class ShardTable
         // Only the outermost exception is reported, because a nested exception may quote a document.
         var first = copies[0].Details.Split(["\n", "; nested:"], 2, StringSplitOptions.None)[0].Split("]: ", 2)[^1];
         var reason = SlotFailure.Cause(first.Replace(", failure ", ": ", StringComparison.Ordinal));
-        return new(SlotSet.Of(slots), reason.Length > MaxReasonLength ? reason[..MaxReasonLength] + "…" : reason);
+        return new(SlotSet.Of(slots), Words.Cut(reason, MaxReasonLength));
     }
 
     public static ImmutableArray<ShardView> Of(

@@ -176,7 +176,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
         var textWidth = Math.Max(1, width - 1 - time.Length);
         var text = string.Join("  ",
             new[] { value.Item, StateText(value), value.Left ?? "", SingleLine(value.Detail) }.Where(part => part.Length > 0));
-        if (text.Length > textWidth) text = unicode ? $"{text[..(textWidth - 1)]}…" : text[..textWidth];
+        if (text.Length > textWidth) text = unicode ? Words.Cut(text, textWidth - 1) : Words.Cut(text, textWidth, mark: "");
         return text.PadRight(textWidth) + time;
     }
 
