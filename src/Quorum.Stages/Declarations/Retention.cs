@@ -9,6 +9,9 @@ namespace Quorum.Declarations;
 /// <summary>Finds changes that would make the cluster delete documents or snapshots sooner.</summary>
 internal static class Retention
 {
+    /// <summary>Separates the description of a change from the names of the data that it affects.</summary>
+    public const string AffectedSeparator = ", which affects the existing ";
+
     private const double ForEver = double.PositiveInfinity;
     private const string DeleteActionPath = "policy.phases.delete.actions.delete";
     private const string DeleteAgePath = "policy.phases.delete.min_age";
@@ -39,16 +42,42 @@ internal static class Retention
     /// <param name="finalDefinitions">The templates and policies after the deployment.</param>
     /// <returns>Phrases such as "let lifecycle policy logs delete indices after 7d".</returns>
     public static IEnumerable<string> DescribeReductions(
-        Change change, IReadOnlyDictionary<Id, Definition> currentDefinitions, IReadOnlyDictionary<Id, Definition> finalDefinitions)
+        Change change, IReadOnlyDictionary<Id, Definition> currentDefinitions, IReadOnlyDictionary<Id, Definition> finalDefinitions) =>
+        change is { ChangesCluster: true, Wanted: { } wanted }
+            ? DescribeReductions(change.Stored, wanted, currentDefinitions, finalDefinitions)
+            : [];
+
+    /// <inheritdoc cref="DescribeReductions(Change, IReadOnlyDictionary{Id, Definition}, IReadOnlyDictionary{Id, Definition})"/>
+    public static IEnumerable<string> DescribeReductions(
+        Definition? stored, Definition wanted, IReadOnlyDictionary<Id, Definition> currentDefinitions,
+        IReadOnlyDictionary<Id, Definition> finalDefinitions)
     {
-        if (!change.ChangesCluster || change.Wanted is null) return [];
+        var before = stored is null ? null : ValuesOf(stored, currentDefinitions);
+        var after = ValuesOf(wanted, finalDefinitions);
 
-        // Switching a template to a lifecycle policy that deletes nothing does not shorten retention.
-        var after = ValuesOf(change.Wanted, finalDefinitions);
-        var policy = finalDefinitions.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyNamePath, "")));
-        if (policy is not null && !HasDeleteAction(JsonTree.Flatten(policy.Body))) after.Remove(PolicyNamePath);
+        // Switching a template to a lifecycle policy that keeps as much does not shorten retention.
+        if (PolicyOf(after, finalDefinitions) is { } policy)
+        {
+            var formerPolicy = JsonTree.Flatten(PolicyOf(before, currentDefinitions)?.Body ?? new JsonObject());
+            if (!DescribeReductions(policy.Id, formerPolicy, JsonTree.Flatten(policy.Body)).Any()) after.Remove(PolicyNamePath);
+        }
 
-        return DescribeReductions(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, currentDefinitions), after);
+        return DescribeReductions(wanted.Id, before, after);
+
+        static Definition? PolicyOf(Dictionary<string, string>? template, IReadOnlyDictionary<Id, Definition> all) =>
+            all.GetValueOrDefault(new(Kind.Ilm, template?.GetValueOrDefault(PolicyNamePath) ?? ""));
+    }
+
+    public static string Affecting(string cut, IEnumerable<string> data) => cut + AffectedSeparator + RestoreSelection.Listed(data);
+
+    /// <param name="newer">The number of the policy's snapshots that are newer than this one.</param>
+    public static bool DeletesSnapshot(Definition policy, TimeSpan? age, int newer)
+    {
+        var values = JsonTree.Flatten(policy.Body);
+        var isExpired = age?.TotalMilliseconds > Limit("retention.expire_after") && newer >= Limit("retention.min_count");
+        return isExpired || newer >= Limit("retention.max_count");
+
+        double Limit(string path) => Amount(values.GetValueOrDefault(path), DefaultsByPath[path]);
     }
 
     /// <summary>Describes how a new policy would delete the indices that already name it, as restored indices can.</summary>
@@ -63,7 +92,7 @@ internal static class Retention
             .ToList();
         if (managedIndices is [] || !HasDeleteAction(policy)) return [];
 
-        return [$"{DescribeDeletion(change.Id, policy)}, including the existing {RestoreSelection.Listed(managedIndices)}"];
+        return [Affecting(DescribeDeletion(change.Id, policy), managedIndices)];
     }
 
     /// <param name="before">The definition's previous values, keyed by path, or null if the definition is new.</param>

@@ -14,6 +14,9 @@ internal sealed record Removal(string Verb, string Name = "")
     /// <summary>Whether the change shortens a retention period. The cluster would delete data sooner, which is irreversible.</summary>
     public bool IsRetentionCut { get; init; }
 
+    /// <summary>Whether a retention cut concerns only logs or deleted files, and no index or snapshot.</summary>
+    public bool SparesData { get; init; }
+
     /// <summary>
     /// Whether the change affects access control. Such a change can be confirmed only on the command line, not in a parameters file.
     /// </summary>
@@ -36,9 +39,11 @@ internal sealed record Removal(string Verb, string Name = "")
 
     /// <summary>
     /// A key for recognising the same destructive change in two lists. The key omits the new value, so cutting a policy's retention to 7
-    /// days or to 30 days counts as the same change.
+    /// days or to 30 days counts as the same change. It also omits the affected data, because indices come and go during a roll.
     /// </summary>
-    public string Key => $"{Verb.Split(" → ")[0]} {Name}";
+    public string Key => $"{Verb.Split([" → ", Retention.AffectedSeparator], StringSplitOptions.None)[0]} {Name}";
+
+    public static Removal ForCut(string verb, bool sparesData = false) => new(verb) { IsRetentionCut = true, SparesData = sparesData };
 
     public static Removal ForUndoneChange(Difference change) =>
         new($"undo a deployed change: {change}") { UndoesDeployedChange = true, ItemId = change.Item.Name };

@@ -29,12 +29,12 @@ internal sealed class Removals(StageContext context)
         else if (present.Kibana?.WouldLoseAddressWith(wanted) == true) removals.Add(new("remove Kibana's address"));
         if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) removals.Add(new("remove the load balancer"));
 
+        var logDays = stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays"));
         return
         [
             .. removals,
-            .. RetentionCut(
-                "the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
-            .. RetentionCut("deleted snapshot files", NoncurrentVersionDays(stack), wanted.SnapshotVersionDays),
+            .. RetentionCut("the logs", logDays, wanted.LogRetentionDays, sparesData: true),
+            .. RetentionCut("deleted snapshot files", NoncurrentVersionDays(stack), wanted.SnapshotVersionDays, sparesData: true),
             .. SnapshotRemovals(present.SnapshotPlan, wanted.Snapshots),
             .. NetworkAccessChanges(stack, wanted),
         ];
@@ -98,7 +98,7 @@ internal sealed class Removals(StageContext context)
         };
         var cuts = Retention.DescribeReductions(change, set.Before, set.After)
             .Concat(Retention.ReductionsForExisting(change, content.Indices))
-            .Select(cut => new Removal(cut) { IsRetentionCut = true });
+            .Select(cut => Removal.ForCut(cut));
         return removal is null ? cuts : cuts.Prepend(removal);
     }
 
@@ -152,8 +152,8 @@ internal sealed class Removals(StageContext context)
         return days.Max();
     }
 
-    private static Removal[] RetentionCut(string what, int? present, int wanted) =>
+    private static Removal[] RetentionCut(string what, int? present, int wanted, bool sparesData = false) =>
         wanted < present
-            ? [new($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}") { IsRetentionCut = true }]
+            ? [Removal.ForCut($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}", sparesData)]
             : [];
 }

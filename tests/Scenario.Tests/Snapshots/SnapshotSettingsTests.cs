@@ -33,7 +33,7 @@ public sealed class SnapshotSettingsTests : LabScenario
         var plan = await Lab.MustAsync("Plan");
         Assert.Contains("shorten the retention of snapshots: 90 → 14 days", plan.Output, StringComparison.Ordinal);
 
-        await Lab.MustAsync("Deploy");
+        await Lab.MustAsync($"Deploy --confirm {Lab.ClusterName}");
         Assert.Equal(["quorum-frequent", "quorum-nightly"], await Lab.PoliciesAsync());
         await Lab.AdvanceDaysAsync(4);
         await Lab.MustAsync("Deploy");

@@ -8,14 +8,24 @@ using Quorum.Settings;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Keeps a deployment from undoing the work of other runs.</summary>
+/// <summary>Keeps a deployment from undoing the work of other runs, and from shortening a retention unasked.</summary>
 internal static class HistoryGuards
 {
-    public static async Task<ForeignChangeFacts?> ReadChangesAsync(GuardedRun run) => run.RemovalGuard is { } removals
-        ? new(removals.Policy, await removals.ReadChangesAsync(run.Cancellation, onlyTheStack: run.Stage == GuardPoint.Provision))
-        : null;
+    public static async Task<ForeignChangeFacts?> ReadChangesAsync(GuardedRun run)
+    {
+        if (run.RemovalGuard is not { } guard) return null;
 
-    public static Problem? Evaluate(ForeignChangeFacts foreign) => Problem.Of(foreign.Policy.Refusal(foreign.Changes));
+        var onlyTheStack = run.Stage == GuardPoint.Provision;
+        var changes = await guard.ReadChangesAsync(run.Cancellation, onlyTheStack);
+        var cuts = await guard.ReadRetentionCutsAsync(run.Cancellation, onlyTheStack);
+
+        // A plan does not fail for retention cuts alone, because it would block a pull request that is right.
+        return run.Stage is null && guard.Policy.Refusal(changes) is null
+            ? new(guard.Policy, changes, guard.Policy.ConfirmationNotice(cuts))
+            : new(guard.Policy, [.. changes, .. guard.Policy.PartsFor(cuts)]);
+    }
+
+    public static Problem? Evaluate(ForeignChangeFacts foreign) => Problem.Of(foreign.Policy.Refusal(foreign.Changes)) ?? foreign.Notice;
 
     public static void PrintRemovals(GuardedRun run, ForeignChangeFacts foreign) => run.RemovalGuard!.PrintRemovals(foreign.Changes);
 
@@ -62,7 +72,7 @@ internal static class HistoryGuards
         new[] { Advice.ProvisionInfra, Advice.RollService }.Any(
             stage => UnfinishedWorkRules.HandlingOf(stage, earlier) == WorkHandling.IsRefused);
 
-    internal sealed record ForeignChangeFacts(RemovalPolicy Policy, List<ForeignChanges> Changes);
+    internal sealed record ForeignChangeFacts(RemovalPolicy Policy, List<ForeignChanges> Changes, Problem? Notice = null);
 
     internal sealed record ReleaseFacts(Deployed Deployed, QuorumSettings Settings);
 

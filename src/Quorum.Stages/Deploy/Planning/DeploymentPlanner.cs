@@ -26,6 +26,11 @@ internal sealed class DeploymentPlanner(StageContext context)
         string[] revertWarnings = facts.RevertNotice is null
             ? []
             : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RevertNotice}."];
+        var mayNeedConfirmation =
+            since is not null && facts.Removals.Any(removal => removal is { IsRetentionCut: true, SparesData: false });
+        string[] confirmationWarnings = mayNeedConfirmation
+            ? [$"Deploy will need --confirm {Settings.ClusterName} if a shorter retention affects data that exists."]
+            : [];
         var profileWarnings = GivenSettings.ProfileProblems(Settings)
             .Concat(RoleWarnings.Of(Settings.Infra.Slots))
             .Concat(new Update(Settings.Root).ReleaseWarnings());
@@ -43,7 +48,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Kibana = facts.Kibana,
             Refusal = refusal,
             AdministratorSteps = _checkout.AdministratorWarning(facts.Stack?.Steps ?? []),
-            Warnings = [.. revertWarnings, .. warnings, .. profileWarnings, .. unusedOverrideWarnings],
+            Warnings = [.. revertWarnings, .. confirmationWarnings, .. warnings, .. profileWarnings, .. unusedOverrideWarnings],
             Notes = [.. _checkout.ImageWarnings, .. facts.Infra.PolicyWarnings, .. facts.Notes],
             ComparisonNote = facts.ComparisonNote,
             Differences = facts.Differences,
