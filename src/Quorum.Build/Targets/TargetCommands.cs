@@ -39,7 +39,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     public LocalDownCommand LocalDown => new(Forget: input.IsOn(nameof(ILocalCloud.Forget)));
 
-    public BuildImageCommand BuildImage => new(Confirm: Text(nameof(IDestroy.Confirm)))
+    public BuildImageCommand BuildImage => new(Confirm: Consent(nameof(IDestroy.Confirm)))
     {
         IsPartOfDeployment = input.Targets.Count == 0 || input.Targets.Except(ImageOnlyTargets).Any(),
         SkipsTheStack = input.Items(BuildShape.Skip).Contains(nameof(IProvisionInfra.ProvisionInfra)),
@@ -51,11 +51,11 @@ internal sealed class TargetCommands(BuildInput input)
 
     public PushToEcrCommand PushToEcr => new();
 
-    public ProvisionInfraCommand ProvisionInfra => new(Confirm: Text(nameof(IDestroy.Confirm)));
+    public ProvisionInfraCommand ProvisionInfra => new(Confirm: Consent(nameof(IDestroy.Confirm)));
 
     public PinAmiCommand PinAmi => new();
 
-    public RollServiceCommand RollService => new(Confirm: Text(nameof(IDestroy.Confirm)));
+    public RollServiceCommand RollService => new(Confirm: Consent(nameof(IDestroy.Confirm)));
 
     public SmokeTestClusterCommand SmokeTestCluster => new(
         input.Root,
@@ -80,7 +80,7 @@ internal sealed class TargetCommands(BuildInput input)
         CurlMethod: Text(nameof(IInspect.CurlMethod)),
         CurlBody: Text(nameof(IInspect.CurlBody)),
         CurlAs: Text(nameof(IInspect.CurlAs)),
-        Confirm: Text(nameof(IDestroy.Confirm)))
+        Confirm: Consent(nameof(IDestroy.Confirm)))
     {
         ClusterName = Text(nameof(IClusterParameters.ClusterName)),
     };
@@ -119,7 +119,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     public RestartCommand Restart => new(SlotToRestart: Text(nameof(IOperate.SlotToRestart)));
 
-    public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)), Confirm: Text(nameof(IDestroy.Confirm)));
+    public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)), Confirm: Consent(nameof(IDestroy.Confirm)));
 
     public ApplicationCommand Application => new(
         ApplicationName: Text(nameof(IApplications.ApplicationName)),
@@ -157,7 +157,7 @@ internal sealed class TargetCommands(BuildInput input)
         RestoreFrom: Text(nameof(IRecover.RestoreFrom)),
         RestoreBefore: Text(nameof(IRecover.RestoreBefore)),
         RestoreReplace: input.IsOn(nameof(IRecover.RestoreReplace)),
-        Confirm: Text(nameof(IDestroy.Confirm)));
+        Confirm: Consent(nameof(IDestroy.Confirm)));
 
     public MoveInCommand MoveIn => new(
         MoveFrom: Text(nameof(IRecover.MoveFrom)),
@@ -167,12 +167,12 @@ internal sealed class TargetCommands(BuildInput input)
         MoveOldCluster: Text(nameof(IRecover.MoveOldCluster)),
         MoveLast: input.IsOn(nameof(IRecover.MoveLast)),
         MoveGiveUp: Text(nameof(IRecover.MoveGiveUp)),
-        Confirm: Text(nameof(IDestroy.Confirm)));
+        Confirm: Consent(nameof(IDestroy.Confirm)));
 
     public WipeSlotCommand WipeSlot => new(
         SlotToWipe: Text(nameof(IRecover.SlotToWipe)),
         NewVolume: input.IsOn(nameof(IRecover.NewVolume)),
-        Confirm: Text(nameof(IDestroy.Confirm)));
+        Confirm: Consent(nameof(IDestroy.Confirm)));
 
     public DrillCommand Drill => new(
         DrillKind: Text(nameof(IDrill.DrillKind)),
@@ -180,8 +180,8 @@ internal sealed class TargetCommands(BuildInput input)
         WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
 
     public DestroyCommand Destroy => new(
-        DeleteData: Text(nameof(IDestroy.DeleteData)),
-        Confirm: Text(nameof(IDestroy.Confirm)));
+        DeleteData: Consent(nameof(IDestroy.DeleteData)),
+        Confirm: Consent(nameof(IDestroy.Confirm)));
 
     public UpdateCommand Update => new(input.Root);
 
@@ -194,4 +194,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     /// <summary>Returns null for a parameter that was not given, or was given without a value.</summary>
     private string? Text(string parameter) => input.Items(parameter) is [] ? null : input.Text(parameter);
+
+    /// <summary>Ignores a value from a parameters file, because it would approve every later run too.</summary>
+    private string? Consent(string parameter) => input.Of(parameter).Any(value => value.Place.IsFile) ? null : Text(parameter);
 }

@@ -224,13 +224,12 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
-    public async Task Consent_InAFileOrMisspelt_IsReportedAndStillWorks()
+    public async Task Allow_InAFileOrMisspelt_IsReported()
     {
         Assert.Contains("nothing in this run needed --allow es-a1-dta", (await Lab.MustAsync("Deploy --allow es-a1-dta")).Output);
-        Lab.Copy.Configure(("Confirm", Lab.ClusterName), ("DeleteData", "snapshot-bucket"));
+        Lab.Copy.Configure(("Allow", "es-a1-data"));
 
-        Assert.Matches("warning: .*parameters.json, line 1 sets --confirm for every run", (await Lab.MustAsync("Plan")).Output);
-        Assert.Matches("(?s)sets --confirm for every run.*sets --delete-data for every run", (await Lab.MustAsync("Destroy")).Output);
+        Assert.Matches("warning: .*parameters.json, line 1 sets --allow es-a1-data for every run", (await Lab.MustAsync("Plan")).Output);
     }
 
     [Fact]

@@ -4,33 +4,21 @@ using Quorum.Settings;
 namespace Quorum.Input.Settings;
 
 /// <summary>
-/// The user's approval of risky actions, given with <c>--confirm</c> and <c>--allow</c>. Quorum warns if a parameters file sets these
-/// options, because the approval would then apply to every run.
+/// The user's approval of risky actions, given with <c>--confirm</c> and <c>--allow</c>. A value of <c>--confirm</c> from a parameters
+/// file never reaches a command.
 /// </summary>
 internal sealed class Consent(QuorumSettings settings)
 {
     private IReadOnlyList<string> Names => settings.Provision.Allow;
 
-    /// <summary>A warning for each confirmation that is stored in a parameters file.</summary>
-    public IEnumerable<string> StoredConsentWarnings
-    {
-        get
-        {
-            if (settings.Origin is not { } origin) return [];
-
-            (string Option, InputPlace? File)[] consentOptions =
-            [
-                ("--confirm", origin.FileOf("Confirm")),
-                ("--delete-data", origin.FileOf("DeleteData")),
-                ($"--allow {string.Join('+', Names)}", Names.Count == 0 ? null : origin.AllowListFile),
-            ];
-            return
-                from consent in consentOptions
-                where consent.File is not null
-                select $"{consent.File} sets {consent.Option} for every run, which can approve a destructive action by accident. "
-                    + "Remove it from the file, and pass it on the command line when you need it";
-        }
-    }
+    /// <summary>A warning if a parameters file has an Allow list.</summary>
+    public IEnumerable<string> StoredConsentWarnings => Names.Count > 0 && settings.Origin?.AllowListFile is { } file
+        ?
+        [
+            $"{file} sets --allow {string.Join('+', Names)} for every run, which can approve a destructive action by accident. "
+                + "Remove it from the file, and pass it on the command line when you need it",
+        ]
+        : [];
 
     /// <summary>A warning for each value of <c>--allow</c> that no safety check has needed so far in this run.</summary>
     public IEnumerable<string> UnusedWarnings => settings.Origin is { } origin
