@@ -45,6 +45,9 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
         return path;
     }
 
+    /// <summary>Deletes a file if it can. If it cannot, the later attempt to write the file says so.</summary>
+    internal void Remove(string name) => TryDelete(PathOf(name));
+
     public string WriteJson<T>(string name, T value, JsonTypeInfo<T> type) => WriteText(name, JsonSerializer.Serialize(value, type) + "\n");
 
     /// <returns>Null when there is no such file or it cannot be read: a damaged or outdated file never stops a run.</returns>

@@ -155,6 +155,7 @@ internal sealed partial class Lab
         string[] skipped = settings.Cloud == CloudKind.Aws ? [.. targets.Intersect(["LocalUp"])] : [];
         if (hooks.Role is not null || settings.Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
         var plan = new TargetCommands(input).Of(targets);
+        EarlierResults.Remove(input, plan);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
 
         var warnings = GivenSettings.ProfileProblems(settings).Concat(GivenSettings.SlotProblems(settings, plan));

@@ -5,8 +5,8 @@ using Quorum.Foundation;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Prevents a Quorum target from silently running instead of a team's own target of the same name. Such a clash can arise when a Quorum
-/// release adds a target.
+/// Decides which of a team's own targets run. It also prevents a Quorum target from silently running instead of a team's target of the
+/// same name. Such a clash can arise when a Quorum release adds a target.
 /// </summary>
 internal static class OwnTargets
 {
@@ -43,6 +43,12 @@ internal static class OwnTargets
                 $"rename your target to keep both; "
                     + $"or, to replace Quorum's target with yours, add this to the class {build.Name}: {overrideSnippet}");
         }
+    }
+
+    /// <summary>Skips these targets in a dry run, because Quorum cannot know what they change. Their dependencies still run.</summary>
+    public static void Skip(IEnumerable<ExecutableTarget> plan, IEnumerable<string> names)
+    {
+        foreach (var target in plan.IntersectBy(names, target => target.Name)) target.Status = ExecutionStatus.Skipped;
     }
 
     private static Type? TeamInterfaceDefining(string target, Type build) =>

@@ -51,20 +51,24 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             || RunEnvironment.Get("QUORUM_PROGRESS") == "all";
         try
         {
+            var customTargets = BuildMembers.CustomMembersOf(build.GetType()).Targets;
+            var isDryRun = input.IsOn(nameof(IClusterParameters.DryRun));
+            if (isDryRun) OwnTargets.Skip(executionPlan, customTargets.Except(input.Targets));
+
+            var scheduled = executionPlan.Where(target => target.Status != ExecutionStatus.Skipped);
+            var targets = scheduled.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
+            var commands = new TargetCommands(input).Of(targets);
+            EarlierResults.Remove(input, commands);
             OwnTargets.RefuseShadowedTargets(build.GetType(), executionPlan);
 
-            var targets = executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
-            var commands = new TargetCommands(input).Of(targets);
-
             // A custom target may have the same name as one of Quorum's targets. Do not apply Quorum's parameter checks to it.
-            var customTargets = BuildMembers.CustomMembersOf(build.GetType()).Targets;
             BadInput.ValidateForPlan(executionPlan, commands.Where(command => !customTargets.Contains(command.Name)), input);
 
             var settings = GivenSettings.Read(input);
             BadInput.Warn(settings, input, commands);
             if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
                 new Update(input.Root).WarnIfOutdated(Console.Error);
-            if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.SaveAtExit();
+            if (!isDryRun) JitProfile.SaveAtExit();
 
             if (UsesExistingClusterName(executionPlan)) settings = LocalClusterName.Adopt(settings);
             var hasCustomTargets = targets.Any(customTargets.Contains);
@@ -102,7 +106,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         Invocation.Current.Shell = ShellSyntax.FindByName(RunEnvironment.Get(ShellSyntax.Variable));
 
         DataOutput.ReserveFor(input);
-        PassInputOrExit(input);
+        PassInputOrExit(build, input);
 
         // Update .nuke/build.schema.json only for a build that derives from QuorumBuild. For other builds, Nuke writes that file.
         if (build.IsSubclassOf(typeof(QuorumBuild))) ParameterSchema.Update(input.Root, GivenSettings.Schema(shape));
@@ -131,7 +135,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     }
 
     /// <summary>Passes the input to Nuke. Exits the process instead if only the manual was requested or the input is invalid.</summary>
-    private static void PassInputOrExit(BuildInput input)
+    private static void PassInputOrExit(Type build, BuildInput input)
     {
         try
         {
@@ -146,6 +150,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         }
         catch (StageException error)
         {
+            EarlierResults.RemoveWithoutPlan(input, BuildMembers.CustomMembersOf(build).Targets);
             Environment.Exit(BadInput.Refuse(input, error));
         }
     }

@@ -81,7 +81,7 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
     private void TellGitHub(RunReport report)
     {
         if (!report.Succeeded) github.Annotate(AnnotationLevel.Error, report.Failure, report.Headline);
-        else if (report.Subject.IsDryRun) github.Annotate(AnnotationLevel.Notice, "A dry run: nothing was changed.", "Dry run");
+        else if (report.Subject.IsDryRun) github.Annotate(AnnotationLevel.Notice, "A dry run: Quorum changed nothing.", "Dry run");
         foreach (var warning in report.Warnings) github.Annotate(AnnotationLevel.Warning, warning);
 
         try

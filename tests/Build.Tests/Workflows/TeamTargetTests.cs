@@ -1,8 +1,9 @@
+using System.Text.RegularExpressions;
 using Build.Tests.Documents;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>Runs a team's build in which one of the team's own targets fails.</summary>
+/// <summary>Runs a build that has targets of a team's own.</summary>
 public sealed class TeamTargetTests
 {
     private const string Code = """
@@ -25,6 +26,41 @@ public sealed class TeamTargetTests
             }
         }
         """;
+
+    private const string CleaningCode = """
+        class Build : QuorumBuild
+        {
+            public static int Main() => Run<Build>(build => build.Release);
+
+            Target Release => _ => _.DependsOn(Deploy).Executes(() => File.Delete(RootDirectory / "release.txt"));
+
+            Target Clean => _ => _
+                .DependentFor<IBuildImage>(stage => stage.BuildImage)
+                .DependentFor<IPlan>(plan => plan.Plan)
+                .Executes(() => File.Delete(RootDirectory / "clean.txt"));
+        }
+        """;
+
+    [Theory]
+    [InlineData("Deploy --dry-run", "", "Skipped: Clean")]
+    [InlineData("--dry-run", "", "Skipped: Clean, Release")]
+    [InlineData("Release --dry-run", "release.txt", "Skipped: Clean")]
+    [InlineData("Plan", "clean.txt", "")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Target_InADryRun_RunsOnlyIfTheCommandLineNamesIt(string arguments, string deleted, string skipped)
+    {
+        string[] files = ["clean.txt", "release.txt"];
+        await using var copy = new RepositoryCopy();
+        copy.Configure(("LocalPort", $"{copy.Port}"), ("LocalRuntime", "simulated"));
+        foreach (var file in files) copy.Write(file, "");
+        var build = new CompiledBuild(copy);
+        build.CompileBuild(CleaningCode);
+
+        var output = await build.RunAsync(arguments.Split(' '));
+
+        Assert.Equal(deleted, string.Join(' ', files.Where(file => !File.Exists(copy.At(file)))));
+        Assert.Equal(skipped, Regex.Match(output, @"Skipped: [\w, ]*").Value);
+    }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]

@@ -13,6 +13,8 @@ namespace Quorum.Settings;
 /// </summary>
 public sealed record QuorumSettings
 {
+    internal const string ArtifactsFolderName = "artifacts";
+
     /// <summary>Repository root. Relative paths start here.</summary>
     public required string Root { get; init; }
 
@@ -236,7 +238,7 @@ public sealed record QuorumSettings
 
     public string ImageFolder => Path.Combine(Root, "images", Product);
 
-    public string ArtifactsFolder => Path.Combine(Root, "artifacts");
+    public string ArtifactsFolder => Path.Combine(Root, ArtifactsFolderName);
 
     /// <summary>The folder where the embedded AWS stores its state for this checkout and profile.</summary>
     public string LocalFolder => Path.Combine(Root, ".nuke", "temp", "local", Profile);

@@ -1,0 +1,83 @@
+using Quorum.Build.Targets;
+using Quorum.Deploy;
+using Quorum.Deploy.Planning;
+using Quorum.Drills;
+using Quorum.Foundation;
+using Quorum.Local;
+using Quorum.Registry;
+using Quorum.Reporting;
+using Quorum.Roll.Back;
+using Quorum.Running;
+using Quorum.Smoke;
+using Quorum.Verification;
+
+namespace Quorum.Build.Engine;
+
+/// <summary>
+/// Removes the files in <c>artifacts/</c> that a run would write, before it begins. A run that fails early would otherwise leave an earlier
+/// run's success in their place.
+/// </summary>
+internal static class EarlierResults
+{
+    private const string Deploy = nameof(QuorumBuild.Deploy);
+
+    public static void Remove(BuildInput input, IReadOnlyList<Command> plan)
+    {
+        var artifacts = new ArtifactStore(Path.Combine(input.Root, QuorumSettings.ArtifactsFolderName), Redaction.Shared);
+        var since = Path.GetFullPath(input.Text(nameof(IStage.Since)) ?? "", input.Root);
+        foreach (var name in plan.SelectMany(ResultsOf))
+        {
+            // Smoke.json and smoke.json are one file on Windows and on a Mac.
+            var isNeeded = since.Equals(Path.Combine(artifacts.Folder, name), StringComparison.OrdinalIgnoreCase);
+            if (!isNeeded) artifacts.Remove(name);
+        }
+    }
+
+    /// <summary>For a run that is refused before Nuke has worked out which targets its targets depend on.</summary>
+    /// <param name="teamTargets">The team's own targets. Any of them may depend on <c>Deploy</c>.</param>
+    public static void RemoveWithoutPlan(BuildInput input, IReadOnlyCollection<string> teamTargets)
+    {
+        var onlyExplains = input.IsOn(BuildShape.Help) || input.IsOn(nameof(NukeBuild.Plan));
+        var isInRepository = Directory.Exists(Path.Combine(input.Root, ".nuke"));
+        if (onlyExplains || !isInRepository) return;
+
+        var invoked = input.Targets.Select(target => teamTargets.Contains(target) ? Deploy : target).DefaultIfEmpty(Deploy);
+        Remove(input, new TargetCommands(input).Of(invoked.SelectMany(WithDependencies)));
+    }
+
+    /// <summary>Returns one of Quorum's targets, and the targets that run with it. A test compares this with Nuke's plan.</summary>
+    public static IEnumerable<string> WithDependencies(string target)
+    {
+        string[] dependencies = target switch
+        {
+            Deploy => [nameof(ISmokeTestCluster.SmokeTestCluster)],
+            nameof(ISmokeTestCluster.SmokeTestCluster) => [nameof(IRollService.RollService)],
+            nameof(IRollService.RollService) => [nameof(IPushToEcr.PushToEcr), nameof(IProvisionInfra.ProvisionInfra)],
+            nameof(IPushToEcr.PushToEcr) => [nameof(IBuildImage.BuildImage)],
+            nameof(IBuildImage.BuildImage) => [nameof(ILocalCloud.LocalUp)],
+            nameof(IOperate.Rollback) => [nameof(ISmokeTestCluster.Smoke)],
+            _ => [],
+        };
+        return [.. dependencies.SelectMany(WithDependencies), target];
+    }
+
+    /// <summary><c>status.json</c> is not listed, because scripts read it as the last known status.</summary>
+    private static IEnumerable<string> ResultsOf(Command command)
+    {
+        if (!command.IsView) yield return $"{command.Name}.json";
+        if (command is { IsView: false } and not LocalUpCommand) yield return HtmlReport.FileName;
+        if (command is { RestartsNodes: true } or RollbackCommand) yield return "roll.json";
+        if (command.Effect == Effect.ChangesStack) yield return "pulumi.log";
+
+        string[] ownFiles = command switch
+        {
+            PushToEcrCommand => [Sbom.FileName, $"kibana-{Sbom.FileName}"],
+            SmokeCommand => ["smoke.json"],
+            PlanCommand => ["plan.json", "topology.mmd"],
+            VerifyCommand => ["verify-checks.json"],
+            DrillCommand { DrillKind: { } kind } when DrillKinds.Names.Contains(kind) => [$"drill-{kind}.json"],
+            _ => [],
+        };
+        foreach (var name in ownFiles) yield return name;
+    }
+}
