@@ -74,6 +74,13 @@ public sealed partial class Redaction
     /// </summary>
     internal string ApplyToData(string text) => SecretPatterns.MaskInDocument(MaskRegistered(text));
 
+    /// <summary>Masks only the exact values of registered secrets, for a user's documents, which may contain any text.</summary>
+    internal string MaskRegistered(string text)
+    {
+        foreach (var form in _forms) text = text.Replace(form, Mark, StringComparison.Ordinal);
+        return text;
+    }
+
     /// <summary>Masks what is certainly secret, as the plans that earlier releases saved have it masked.</summary>
     internal string MaskDefinite(string text) => SecretPatterns.MaskDefiniteSecrets(MaskRegistered(text));
 
@@ -98,12 +105,6 @@ public sealed partial class Redaction
     internal void Forget() => _forms = [];
 
     private string MaskAll(string text) => SecretPatterns.MaskLikely(MaskDefinite(text));
-
-    private string MaskRegistered(string text)
-    {
-        foreach (var form in _forms) text = text.Replace(form, Mark, StringComparison.Ordinal);
-        return text;
-    }
 
     private bool EncodesSecret(string base64)
     {
@@ -152,8 +153,8 @@ public sealed class RedactingWriter(TextWriter inner, Redaction redaction) : Tex
 {
     public override Encoding Encoding => inner.Encoding;
 
-    /// <summary>Whether the writer carries a command's result. See <see cref="Redaction.ApplyToData"/>.</summary>
-    internal bool WritesData { get; init; }
+    /// <summary>A writer that carries a command's result masks less. See <see cref="Redaction.ApplyToData"/>.</summary>
+    internal Func<string, string> Masked { get; init; } = redaction.Apply;
 
     public override void Write(char value) => inner.Write(value);
 
@@ -166,6 +167,4 @@ public sealed class RedactingWriter(TextWriter inner, Redaction redaction) : Tex
     public override void WriteLine(string? value) => inner.WriteLine(value is null ? null : Masked(value));
 
     public override void Flush() => inner.Flush();
-
-    private string Masked(string text) => WritesData ? redaction.ApplyToData(text) : redaction.Apply(text);
 }

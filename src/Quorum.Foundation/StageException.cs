@@ -74,7 +74,7 @@ public sealed record InputProblem(string Parameter, string Value, string Right)
     /// <summary>The value in the syntax of a profile, where that differs from <see cref="Value"/>.</summary>
     internal string? AsJson { get; init; }
 
-    private string ShownValue => Value.Length == 0 ? "(empty)" : Redaction.Shared.Apply(AsJson ?? Value);
+    private string ShownValue => Value.Length == 0 ? "(empty)" : Redaction.Shared.Apply(PrivateText.Masked(Parameter, AsJson ?? Value));
 
     /// <summary><c>ZoneCount</c> → <c>zone-count</c>, as written on the command line.</summary>
     public static string Kebab(string name) =>

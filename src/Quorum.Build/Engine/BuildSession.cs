@@ -38,7 +38,7 @@ internal sealed class BuildSession
     {
         Commands = new(input);
         _plan = plan;
-        _display = new(_console, DataOutput.Stdout) { ShowsAllProgress = showsAllProgress };
+        _display = new(_console, DataOutput.Stdout) { DocumentConsole = DataOutput.Documents, ShowsAllProgress = showsAllProgress };
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
             DryRun = input.IsOn(nameof(IClusterParameters.DryRun)),

@@ -7,7 +7,7 @@ namespace Quorum.Build.Engine;
 /// <summary>Reserves standard output for a command's machine-readable result.</summary>
 internal static class DataOutput
 {
-    private static TextWriter? _dataWriter, _reserved;
+    private static TextWriter? _dataWriter, _documentWriter, _reserved;
 
     /// <summary>The standard output.</summary>
     public static TextWriter Writer => _reserved ?? Console.Out;
@@ -15,6 +15,10 @@ internal static class DataOutput
     /// <summary>The standard output as a console that can render tables and colours.</summary>
     public static IAnsiConsole Stdout =>
         Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, RunEnvironment.Get);
+
+    /// <summary>The standard output for a user's documents. Only the secrets that Quorum knows are masked in it.</summary>
+    public static IAnsiConsole Documents =>
+        Reporting.Terminal.Create(_documentWriter ?? Writer, Console.IsOutputRedirected, RunEnvironment.Get);
 
     /// <summary>The standard error as a console, for warnings and refusals.</summary>
     public static IAnsiConsole Stderr =>
@@ -24,7 +28,11 @@ internal static class DataOutput
     public static void Install(TextWriter output)
     {
         Console.SetOut(new RedactingWriter(output, Redaction.Shared));
-        _dataWriter = TextWriter.Synchronized(new RedactingWriter(output, Redaction.Shared) { WritesData = true });
+        _dataWriter = WriterWith(Redaction.Shared.ApplyToData);
+        _documentWriter = WriterWith(Redaction.Shared.MaskRegistered);
+
+        TextWriter WriterWith(Func<string, string> mask) =>
+            TextWriter.Synchronized(new RedactingWriter(output, Redaction.Shared) { Masked = mask });
     }
 
     /// <summary>

@@ -166,7 +166,6 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         {
             // A read-only user is not permitted to run arbitrary scripts on the bastion, so it uses a fixed SSM document.
             Document = isReadOnly ? SmokeDocument.Name(context.Settings.ClusterName) : null,
-            Notify = context.Say,
         };
         return new SsmAccess(
             context.Aws.Ssm,

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Quorum.Cluster;
 using Quorum.Foundation;
+using Quorum.Inspection;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Roll;
@@ -17,6 +18,9 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
 {
     /// <summary>Whether every progress item of every command is shown, as with <c>--verbosity verbose</c>.</summary>
     public bool ShowsAllProgress { get; init; }
+
+    /// <summary>Receives the user's documents that a command prints, if they need less masking than other data.</summary>
+    public IAnsiConsole? DocumentConsole { get; init; }
 
     public UserPrompt Prompt { get; init; } = UserPrompt.OfThisProcess;
 
@@ -38,8 +42,9 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
         {
             var live = new LiveProgress(console, context.Clock, ShowsAllProgress) { DrawsInPlace = !command.IsView };
             var name = command.RunsUntilInterrupted ? null : command.Name;
+            var data = command.PrintsDocuments ? DocumentConsole ?? dataConsole : dataConsole;
             var outcome = await live.ShowAsync(
-                name, progress => work(new ConsoleOutput(progress, console, dataConsole, Prompt) { IsVerbose = ShowsAllProgress }));
+                name, progress => work(new ConsoleOutput(progress, console, data, Prompt) { IsVerbose = ShowsAllProgress }));
 
             if (!command.IsView) Show(WithStageDetails(outcome), context);
             return outcome;
@@ -81,7 +86,8 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
 
         if (error is OperationCanceledException && interrupt.IsCancellationRequested)
         {
-            return command.IsView
+            // A single request has no steps that a second run could continue.
+            return command is { IsView: true } or CurlCommand
                 ? new("The command was interrupted.", Advice.Rerun, error)
                 : new("The command was interrupted between two steps.", $"{Advice.Rerun} continues where it stopped", error);
         }

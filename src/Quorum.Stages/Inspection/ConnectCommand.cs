@@ -32,6 +32,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         var nodes = await cluster.NodesAsync(run.Cancellation);
         if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", Advice.Deploy);
 
+        await PrivateRoute.RequireAsync(run, cluster, ConnectAs, login);
         if (cluster.ThroughSsm && !cluster.Connections.UsesRunCommand)
             return await ThroughTunnelAsync(run, cluster, nodes, login, port);
         if (cluster.ThroughSsm || ConnectAs is not null)

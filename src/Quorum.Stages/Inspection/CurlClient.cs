@@ -72,7 +72,6 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         throw failure ?? new StageException("The request was not sent: Quorum found no node that is in the cluster.", Advice.Status);
     }
 
-    // No remedy repeats the command, because its body and its query may hold a document.
     private static Remedy RemedyFor(ElasticsearchException refusal, CurlRequest request, ClusterLogin? login)
     {
         if (request.HasAddress) return $"leave out the address, and give only the path, as in {Advice.ListNodes}";

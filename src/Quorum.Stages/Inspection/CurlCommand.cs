@@ -24,6 +24,8 @@ internal sealed record CurlCommand(
 
     public override bool PrintsData => true;
 
+    public override bool PrintsDocuments => CurlAs is not null;
+
     public override bool IsView => !CurlRequest.IsWrite(CurlMethod);
 
     public override Effect Effect => IsView ? Effect.Reads : Effect.ChangesCluster;
@@ -55,11 +57,10 @@ internal sealed record CurlCommand(
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var curl = new CurlClient(cluster);
-        var login = await curl.LoginAsync(CurlAs, run.Cancellation);
+        var login = await LoginAsync(run, cluster);
         if (!IsView) return await WriteAsync(run, cluster, login);
 
-        var response = await curl.ReadAsync(Request, login, run.Cancellation);
+        var response = await new CurlClient(cluster).ReadAsync(Request, login, run.Cancellation);
         run.Output.Print(response.TrimEnd());
         return StageOutcome.Unchanged(Name, "");
     }
@@ -68,13 +69,19 @@ internal sealed record CurlCommand(
     {
         if (IsView) return await RunAsync(run);
 
-        var login = await new CurlClient(await run.ClusterAsync()).LoginAsync(CurlAs, run.Cancellation);
+        var login = await LoginAsync(run, await run.ClusterAsync());
         return StageOutcome.Planned(Name, $"would send {Describe(login)}");
+    }
+
+    private async Task<ClusterLogin?> LoginAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var login = await new CurlClient(cluster).LoginAsync(CurlAs, run.Cancellation);
+        await PrivateRoute.RequireAsync(run, cluster, CurlAs, login);
+        return login;
     }
 
     private async Task<StageOutcome> WriteAsync(CommandRun run, ProvisionedCluster cluster, ClusterLogin? login)
     {
-        // These errors do not print the full command to rerun. It would include the request body, which must stay out of the run's report.
         if (!run.Settings.Consent.Confirms(Confirm))
         {
             if (Request.IsSearch)

@@ -22,6 +22,9 @@ internal abstract record Command
     /// <summary>True if programs read this command's standard output. All other text then goes to standard error.</summary>
     public virtual bool PrintsData => false;
 
+    /// <summary>True if the printed data may be a user's documents, which must arrive as they are.</summary>
+    public virtual bool PrintsDocuments => false;
+
     /// <summary>True if the command only displays information. It gets no summary line and does not overwrite the last report.</summary>
     public virtual bool IsView => false;
 

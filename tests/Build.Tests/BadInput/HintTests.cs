@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
+using Quorum.Build.Targets;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Pipeline;
 using Quorum.Settings;
 
@@ -75,6 +77,31 @@ public sealed class HintTests
     [InlineData("Curl /books -H Authorization:hunter2")]
     public void Refusal_OfARequest_RepeatsNoBodyQueryOrPassword(string typed) => Assert.DoesNotContain(Private, $"{RefusalOf(typed)}");
 
+    [Theory]
+    [InlineData("""Deploy --infra-options=bootCommands=["hunter2"]""")]
+    [InlineData("""Deploy --infra-option=bastion=true;bootCommands=["hunter2"]""")]
+    [InlineData("""Deploy --infra-options bootcommands=["hunter2"] --profile stagin""")]
+    [InlineData("""Deploy --infra-options bootCommands=register hunter2""")]
+    [InlineData("""Deploy --infra-options bootCommands=["a]b","hunter2" --profile stagin""")]
+    [InlineData("""Deploy --boot-commands=["hunter2"]""")]
+    [InlineData("""Deploy bootCommands=["hunter2"]""")]
+    [InlineData("Curl /books --curl-as elastic:hunter2 --profile stagin")]
+    [InlineData("Connect --connect-as shop:hunter2 --profile stagin")]
+    [InlineData("Connect --connect-as=shop:hunter2")]
+    public void Refusal_OfAnOptionWithASecret_DoesNotRepeatIt(string typed) => Assert.DoesNotContain(Private, $"{RefusalOf(typed)}");
+
+    [Theory]
+    [InlineData("Curl /books --curl-as elastic:hunter2")]
+    [InlineData("Connect --connect-as shop:hunter2")]
+    public void Refusal_OfALoginWithItsPassword_DoesNotRepeatIt(string typed)
+    {
+        var input = TestInput.Read(typed);
+
+        var problem = Assert.Single(CommandRunner.Problems(new TargetCommands(input).Of(input.Targets)));
+
+        Assert.Matches(@"As = \w+:\[redacted\]: expected", $"{problem}");
+    }
+
     [Fact]
     public void Refusal_OfASecretWithASpace_RepeatsNoPartOfIt()
     {
@@ -128,7 +155,8 @@ public sealed class HintTests
 
     private static StageException RefusalOf(BuildInput input)
     {
-        Assert.NotEmpty(input.Problems);
-        return input.WithProbableCommand(input.Located(new(GivenSettings.AllProblems(input))));
+        var problems = GivenSettings.AllProblems(input);
+        Assert.NotEmpty(problems);
+        return input.WithProbableCommand(input.Located(new(problems)));
     }
 }

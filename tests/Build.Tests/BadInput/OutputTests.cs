@@ -30,6 +30,18 @@ public sealed class OutputTests(Ward fixture)
         Assert.Matches(@"\A([\d:.]+ es-a1 .*\n)+\z", await OutputOfAsync($"{build} Logs --logs-of es-a1"));
     }
 
+    [Fact]
+    public async Task Document_ThatLooksLikeASecret_IsPrintedAsItIsExceptForAKnownSecret()
+    {
+        const string text = "postgres://u:p@db, Bearer 12345678, -----BEGIN PRIVATE KEY----- and";
+        const string write = "./build.sh Curl /notes/_doc/1 --curl-method PUT --curl-as elastic --confirm quorum-local";
+        await OutputOfAsync($$"""{{write}} --curl-body '{"text":"{{text}} known-to-quorum"}'""");
+
+        var response = await OutputOfAsync("CHAT_TOKEN=known-to-quorum ./build.sh Curl /notes/_doc/1 --curl-as elastic");
+
+        Assert.Equal($"{text} [redacted]", (string?)JsonNode.Parse(response)!["_source"]!["text"]);
+    }
+
     [Theory]
     [InlineData("Curl /no-such-index/_count")]
     [InlineData("Status --json --zone-count 99")]

@@ -86,7 +86,7 @@ public sealed class SecretPatternTests
     public void Writer_OfData_MasksOnlyWhatIsCertain()
     {
         using var output = new StringWriter();
-        using var writer = new RedactingWriter(output, _redaction) { WritesData = true };
+        using var writer = new RedactingWriter(output, _redaction) { Masked = _redaction.ApplyToData };
 
         writer.Write("""{"token":"quick","url":"https://ann:word@a.test"}""");
 

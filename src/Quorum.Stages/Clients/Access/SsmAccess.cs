@@ -31,9 +31,6 @@ public sealed record SsmAccessOptions(string? User, string? PasswordParameter, s
 
     /// <summary>The maximum response size, in bytes after decompression.</summary>
     public int MaxAnswerBytes { get; init; } = 64 * 1024 * 1024;
-
-    /// <summary>Prints a notice for the user who sends the request.</summary>
-    internal Action<string>? Notify { get; init; }
 }
 
 /// <summary>
@@ -49,7 +46,6 @@ public sealed class SsmAccess : HttpMessageHandler
     private readonly SsmAccessOptions _options;
     private readonly RunCommand _run;
     private readonly RequestQueue _queue;
-    private bool _hasNotified;
 
     /// <param name="bastion">Called before each command. Returns an instance that can reach the cluster and has the SSM agent, Python and
     /// the AWS CLI.</param>
@@ -72,8 +68,6 @@ public sealed class SsmAccess : HttpMessageHandler
                     + "Remove the Authorization header, and set User and PasswordParameter in SsmAccessOptions instead.");
         var bastionRequest = await BastionRequest.OfAsync(request, cancellationToken);
         if (bastionRequest.CreatesApiKey) return BastionResponse.ApiKeyRefused.ToResponse(request);
-        if (bastionRequest.Call is null && !Interlocked.Exchange(ref _hasNotified, true))
-            _options.Notify?.Invoke("Systems Manager keeps your requests and responses, including documents, in its history for 30 days.");
         while (true)
         {
             var answer =

@@ -55,7 +55,7 @@ public sealed record BuildInput(
 
         var corrected = wrongValues.Aggregate(
             Advice.Rerun, (again, problem) => again.With($"--{InputProblem.Kebab(problem.Parameter)}", problem.Instead));
-        var command = Invocations.WithoutPrivateText(this).Format(corrected);
+        var command = Invocations.Of(this).Format(corrected);
         var isMasked = command.Contains(Redaction.Mark, StringComparison.Ordinal);
         return new(refusal.Message, isMasked ? $"put your own text in place of {Redaction.Mark}: {command}" : command);
     }

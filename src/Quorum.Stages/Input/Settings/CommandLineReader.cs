@@ -257,7 +257,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         var parameter = build.FindParameter(name);
 
         var isSecret = parameter?.IsSecret ?? SecretVariables.IsSecret(name);
-        var holdsSecret = parts.Length > 1 && (isSecret || IsRequest);
+        var holdsSecret = parts is [_, var value] && (isSecret || IsRequest || PrivateText.Masked(parameter?.Name ?? name, value) != value);
         if (holdsSecret)
         {
             option = $"{parts[0]}={InputProblem.Secret}";

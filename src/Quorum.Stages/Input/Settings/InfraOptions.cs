@@ -161,7 +161,8 @@ public static partial class InfraOptions
     private static partial Regex SeparatorBeforeKey();
 
     // The atomic group matches up to the next bracket outside a string. It prevents backtracking in long values.
-    [GeneratedRegex("""(?:[,+]\s*)?\b(\w+=[{\[](?>"(?:[^"\\]|\\.)*"|[^"{}\[\]])*[}\]])[,+]?""")]
+    // A boot script that is not JSON takes the rest of the text, so that none of its words is shown as a pair of its own.
+    [GeneratedRegex("""(?:[,+]\s*)?\b(\w+=[{\[](?>"(?:[^"\\]|\\.)*"|[^"{}\[\]])*[}\]]|bootCommands=(?s:.+))[,+]?""")]
     private static partial Regex JsonPair();
 
     /// <param name="Set">Applies a value, or returns null if the value is invalid. <paramref name="Expectation"/> describes the valid

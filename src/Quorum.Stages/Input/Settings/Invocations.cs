@@ -6,14 +6,12 @@ namespace Quorum.Input.Settings;
 /// <summary>Creates a run's <see cref="Invocation"/> from its parsed input, so that no suggested command is read differently.</summary>
 internal static class Invocations
 {
+    /// <summary>Private text is masked here, because suggested commands reach reports and a job's summary.</summary>
     public static Invocation Of(BuildInput input)
     {
         var profiles = input.Items(BuildShape.Profile);
-        return Of(profiles.Count > 1 ? string.Join('+', profiles) : input.Profile, input.Overrides);
+        return Of(profiles.Count > 1 ? string.Join('+', profiles) : input.Profile, [.. input.Overrides.Select(Masked)]);
     }
-
-    /// <summary>Works like <see cref="Of(BuildInput)"/>, but masks secrets, and the body and the query of a request.</summary>
-    public static Invocation WithoutPrivateText(BuildInput input) => Of(input with { Overrides = [.. input.Overrides.Select(Masked)] });
 
     /// <summary>Parses a command line without the build's list of targets and parameters, for callers that have only the words.</summary>
     public static Invocation Of(string profile, IReadOnlyList<string> arguments)
@@ -36,13 +34,13 @@ internal static class Invocations
         return new(profile, [.. words], [.. others.Select(OptionOf), .. PairsOf(withPairs)]);
     }
 
-    private static GivenValue Masked(GivenValue value) => value switch
+    private static GivenValue Masked(GivenValue value) => value.Parameter switch
     {
-        { Parameter.IsSecret: true } or { Parameter.Name: Guesses.CurlBody, Text: not ['@', ..] } =>
-            value with { Items = [Redaction.Mark] },
-        { Parameter.Name: Guesses.CurlPath } when value.Text.Split('?', 2) is [var path, _] =>
-            value with { Items = [$"{path}?{Redaction.Mark}"] },
-        _ => value,
+        { IsSecret: true } => value with { Items = [Redaction.Mark] },
+
+        // PairOf masks the one pair that is private, and keeps those after it.
+        { Name: InfraOptions.Parameter } => value,
+        _ => value with { Items = [.. value.Items.Select(item => PrivateText.Masked(value.Parameter.Name, item))] },
     };
 
     // Other variables belong to the shell or the job in which they are set, and may hold a document or a confirmation.
