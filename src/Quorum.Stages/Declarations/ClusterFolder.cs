@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Quorum.Declarations.Checks;
+using Quorum.Declarations.Fit;
 using Quorum.Foundation;
 using Quorum.Input.Text;
 using Quorum.Rollout;
@@ -49,6 +50,9 @@ internal static class ClusterFolder
                 break;
             }
         }
+
+        var templates = found.Values.Where(definition => definition.Id.Kind == Kind.Template).ToList();
+        foreach (var hidden in TemplatePriority.FindHidden(templates, templates)) findings.Refuse(hidden);
 
         findings.ThrowIfErrors();
         return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.InApplyOrder, definition.Id.Kind))];

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Cluster;
 using Quorum.Declarations.Deploying;
+using Quorum.Declarations.Fit;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Running;
@@ -67,6 +68,7 @@ internal sealed record ExportCommand : Command
     {
         var files = new Dictionary<string, JsonObject>(StringComparer.OrdinalIgnoreCase);
         var leftOut = new List<string>();
+        var profiles = ProfileNames.Of(context.Settings);
         var declaresSettings = declared.Exists(id => id.Kind == Kind.Setting);
 
         foreach (var exportedId in ChangeSet.Between(content, []).ManuallyCreated.Except(declared).Where(id => id.Kind != Kind.User))
@@ -74,12 +76,14 @@ internal sealed record ExportCommand : Command
             // All settings share one file. Everything else has a file of its own.
             var body = content.Stored[exportedId].Body;
             var isSetting = exportedId.Kind == Kind.Setting;
-            var path = isSetting ? "settings.json" : $"{exportedId.Kind.Folder}/{exportedId.Name}.json";
+            var path = isSetting ? "settings.json" : $"{exportedId.Kind.Folder}/{profiles.FileNameFor(exportedId.Name)}.json";
             var fileBody = isSetting ? new JsonObject { [exportedId.Name] = body.DeepClone() } : body.AsObject();
             var isPathTaken = Path.Exists(Path.Combine(folder, path))
                 || (isSetting ? declaresSettings : files.ContainsKey(path));
 
-            var why = WhyLeftOut(exportedId, fileBody, isPathTaken) ?? WhyInvalidAsFile(context, exportedId, path, fileBody);
+            var why = WhyLeftOut(exportedId, fileBody, isPathTaken)
+                ?? WhyHidden(content.Stored[exportedId], content)
+                ?? WhyInvalidAsFile(context, exportedId, path, fileBody);
             if (why is not null) leftOut.Add(Words.OneLine($"left out {exportedId}: {why}"));
             else if (!files.TryAdd(path, fileBody)) files[path][exportedId.Name] = body.DeepClone();
         }
@@ -97,6 +101,9 @@ internal sealed record ExportCommand : Command
         return isPathTaken ? "it belongs in a file that already exists in cluster/, and Export overwrites no files; add it by hand" : null;
     }
 
+    private static string? WhyHidden(Definition stored, ClusterContent content) =>
+        stored.Id.Kind == Kind.Template ? TemplatePriority.FindHidden([stored], content.Stored.Values).FirstOrDefault()?.What : null;
+
     /// <summary>
     /// Validates the file in a temporary folder first, so that Export never writes a file that the next plan would reject.
     /// </summary>
@@ -110,7 +117,7 @@ internal sealed record ExportCommand : Command
         {
             Write(Path.Combine(root.FullName, ClusterFolder.Name, path), body);
             var version = Rollout.ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
-            var parsedDefinitions = ClusterFolder.Read(root.FullName, version);
+            var parsedDefinitions = ClusterFolder.Read(root.FullName, version, ProfileNames.Of(context.Settings));
             return parsedDefinitions is [var only] && only.Id == id ? null : invalidNameReason;
         }
         catch (Exception refused) when (refused is StageException or PathTooLongException)

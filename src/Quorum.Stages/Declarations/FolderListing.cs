@@ -43,7 +43,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     {
         var paths = FilesUnder("", depth: 1).Order(StringComparer.Ordinal);
         var all = paths.Select(TryListFile).OfType<ListedFile>().ToList();
-        foreach (var file in all) WarnOfMisspeltProfile(file, all);
+        foreach (var file in all) RefuseMisspeltProfile(file, all);
 
         var forThisRun = all.Where(file => profiles.Precedence(file.Profile) >= 0);
         return [.. forThisRun.GroupBy(file => (file.Kind, file.Name)).SelectMany(WithHighestPrecedence)];
@@ -136,7 +136,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         return $"use one of these locations: settings.json, users.yml, {Words.List(folders)}";
     }
 
-    private void WarnOfMisspeltProfile(ListedFile file, List<ListedFile> all)
+    private void RefuseMisspeltProfile(ListedFile file, List<ListedFile> all)
     {
         if (file.Profile is not null || Path.GetExtension(file.Name) is not ['.', .. var suffix]) return;
 
@@ -147,7 +147,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         if (suggestion is null && !ProfileNames.IsEnvironmentName(suffix)) return;
 
         var problem = $"there is no profile {suffix}, so this file applies to all profiles, and its definition is named {file.Name}";
-        Remedy remedy = suggestion is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {suggestion}?";
-        findings.Warn(file.Path, null, problem, remedy);
+        Remedy remedy = suggestion is null ? $"the profiles are {Words.List(profiles.Known)}." : $"did you mean {suggestion}?";
+        var nameToKeep = Path.ChangeExtension(file.Path, $"PROFILE{Path.GetExtension(file.Path)}");
+        findings.Refuse(file.Path, null, problem, $"{remedy} To keep the name, give each profile a copy named {nameToKeep}");
     }
 }

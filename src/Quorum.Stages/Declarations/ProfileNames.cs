@@ -33,6 +33,14 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Active
     /// <summary>Returns the profile whose name is a synonym of the word, such as "production" for "prod", or null.</summary>
     public string? FindSynonymousProfile(string word) => Known.FirstOrDefault(SynonymsOf(word).Contains);
 
+    /// <summary>Returns a name for a file that declares the definition. A name such as <c>orders.live</c> needs a profile.</summary>
+    public string FileNameFor(string name)
+    {
+        var endsLikeAProfile = Path.GetExtension(name) is ['.', .. var suffix]
+            && (IsEnvironmentName(suffix) || TypedText.Nearest(suffix, Known) is not null);
+        return endsLikeAProfile ? $"{name}.{Active[^1]}" : name;
+    }
+
     /// <summary>
     /// Returns a file's precedence, based on the profile in its name. With <c>--profile staging</c>, <c>logs.staging.json</c> (rank 1)
     /// overrides <c>logs.json</c> (rank 0), and <c>logs.prod.json</c> (rank -1) is ignored.

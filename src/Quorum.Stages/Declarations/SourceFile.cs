@@ -75,7 +75,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
             return null;
         }
 
-        PlainTextReview.Check(file, hasSynonyms: kind == Kind.Synonyms, findings);
+        PlainTextReview.Check(file.Path, file.Lines, hasSynonyms: kind == Kind.Synonyms, findings);
         if (kind == Kind.Script) return new() { ["script"] = new JsonObject { ["lang"] = "mustache", ["source"] = file.Text } };
 
         var rules = from line in file.Lines
@@ -163,7 +163,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
         switch (start)
         {
             case Scalar scalar when YamlScalar.TryRead(scalar, out var value):
-                if (YamlScalar.HasLeadingZero(scalar)) WarnOfLeadingZeros(line);
+                if (YamlScalar.HasLeadingZero(scalar)) RefuseLeadingZeros(line);
                 return RecordLine(line, value);
             case NodeEvent node when HasUnusableTag(node):
                 RefuseLine(
@@ -194,8 +194,8 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
     private static bool HasUnusableTag(NodeEvent node) =>
         !node.Tag.IsEmpty && node.Tag.Value is not (YamlScalar.TagPrefix + "map" or YamlScalar.TagPrefix + "seq");
 
-    private void WarnOfLeadingZeros(long line) =>
-        findings.Warn(
+    private void RefuseLeadingZeros(long line) =>
+        findings.Refuse(
             file.Path, (int)line, "this value is read as a number, and loses its leading zeros", $"delete the zeros, or {QuoteHint}");
 
     private JsonObject ReadYamlMapping(IParser parser)

@@ -46,17 +46,14 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        // Validate cluster/ in this first stage, before anything is pushed or provisioned.
         var guarded = CreateGuardedRun(run, isPreview: false);
-        var declarations = guarded.Declarations;
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
 
         // If the checkout lacks commits that are already deployed, print that now, while the user can still cancel the deployment.
         if (guarded.RemovalGuard is { } removals && await removals.DescribeRevertAsync(run.Cancellation) is { } revertNotice)
             run.Output.Say($"This deployment {RemovalGuard.RevertNoticePrefix} {revertNotice}.");
 
-        var (outcome, image) = await BuildAsync(
-            run, run.Image, digest => declarations.CheckAsync(digest, run.Cancellation));
+        var (outcome, image) = await BuildAsync(run, run.Image, digest => CheckDeclarationsAsync(guarded, digest));
         var kibana = run.Image.Kibana is { } kibanaImage ? await BuildAsync(run, kibanaImage, check: null) : null;
 
         run.Results.Built = image with { Kibana = kibana?.Value };
@@ -77,16 +74,31 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         return await AnnounceAsync(run, await run.Image.TagAsync(run.Cancellation), outcome);
     }
 
-    /// <summary>First refuses an incomplete checkout, because the later checks would name only its symptoms.</summary>
+    /// <summary>First refuses an incomplete checkout or a faulty file, because the later checks would name only its symptoms.</summary>
     private GuardedRun CreateGuardedRun(CommandRun run, bool isPreview)
     {
         var folders = IsPartOfDeployment ? SourceFolders.All(run.Settings) : SourceFolders.ImageFolders(run.Settings);
         CheckoutReview.Of(run.Context).RequireComplete(folders);
+        if (CheckoutFiles.Refusal(run) is { } refusal) throw refusal;
+
         return new(run)
         {
             IsPreview = isPreview,
             RemovalGuard = IsPartOfDeployment ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
         };
+    }
+
+    /// <summary>Compares <c>cluster/</c> with the cluster. A refusal counts like that of any other file.</summary>
+    private static async Task<IReadOnlyList<Problem>> CheckDeclarationsAsync(GuardedRun run, string? digest)
+    {
+        try
+        {
+            return await run.Declarations.CheckAsync(digest, run.Cancellation);
+        }
+        catch (StageException refusal) when (refusal is not HeldBackException && refusal.InnerException is null)
+        {
+            throw new HeldBackException(refusal.Message, refusal.Remedy) { IsCheckoutIncomplete = true };
+        }
     }
 
     /// <summary>Prints what the deployment will change.</summary>

@@ -126,26 +126,32 @@ internal sealed partial class ConfigFolder(
         }
         else
         {
-            if (IsInConfig(name) && ProfilesSettings.IsProfileFile(name["config/".Length..]))
-                ProfilesSettings.WarnOfMisplacedFile(path, findings);
-            WarnIfMisnamed(path, name);
-            if (Path.GetExtension(name) == ".txt")
-                PlainTextReview.Check(new(path, Head(entry)), name.Contains("synonym", StringComparison.OrdinalIgnoreCase), findings);
+            ReportIfUnread(path, name);
             CheckContent(ImageKind.Elasticsearch, entry, names, findings);
         }
     }
 
-    private void WarnIfMisnamed(string path, string name)
+    private void ReportIfUnread(string path, string name)
+    {
+        var isOfAProfile = IsInConfig(name) && ProfilesSettings.IsProfileFile(name["config/".Length..]);
+        if ((isOfAProfile ? ProfilesSettings.MisplacedFileProblem : MisnamedFileProblem(name)) is not { } problem) return;
+
+        // In any other image, a RUN or ENV step or the base image may put the file to use.
+        if (review.IsStockImage) findings.Refuse(path, null, problem.What, problem.Remedy);
+        else findings.Warn(path, null, problem.What, problem.Remedy);
+    }
+
+    private static Problem? MisnamedFileProblem(string name)
     {
         var lookalike = LookalikeName().Match(name);
         var rightName = lookalike.Groups["log"].Success ? "config/log4j2.properties" : SettingsFile.Path;
-        if (!lookalike.Success || name == rightName) return;
+        if (!lookalike.Success || name == rightName) return null;
 
         Remedy remedy = $"move its settings to {rightName}, in exactly this spelling, and delete the file";
-        findings.Warn(path, null, "Elasticsearch does not read settings from this file", remedy);
+        return new("Elasticsearch does not read settings from this file", remedy);
     }
 
-    /// <summary>Checks a file of the Elasticsearch or Kibana image for secrets and for an invalid encoding.</summary>
+    /// <summary>Checks a file of the Elasticsearch or Kibana image for secrets, conflict markers and an invalid encoding.</summary>
     /// <param name="names">The paths under which Elasticsearch or Kibana reads the file.</param>
     public static void CheckContent(ImageKind kind, ContextEntry entry, IEnumerable<string> names, Findings findings)
     {
@@ -156,6 +162,11 @@ internal sealed partial class ConfigFolder(
             return;
         }
 
+        var head = Head(entry);
+        var hasSynonyms = names.Any(SynonymsName().IsMatch);
+        var isText = !head.Contains('\0');
+        if (isText && !NoteName().IsMatch(path)) PlainTextReview.Check(path, entry.Content.Lines(), hasSynonyms, findings);
+
         var wrongEncoding = MustBeUtf8(entry) ? entry.Content.CheckUtf8().Problem : null;
         if (wrongEncoding is { } invalid)
         {
@@ -163,7 +174,7 @@ internal sealed partial class ConfigFolder(
             if (IsInConfig(path)) findings.Refuse(path, invalid.Line, invalid.Problem, remedy);
             else findings.Warn(path, invalid.Line, invalid.Problem, remedy);
         }
-        else if (SecretSettings.HasPrivateKey(Head(entry)))
+        else if (SecretSettings.HasPrivateKey(head))
         {
             findings.Warn(path, null, $"this private key {SecretSettings.PlainTextProblem}", SecretSettings.PrivateKeyAdvice(kind));
         }
@@ -201,4 +212,11 @@ internal sealed partial class ConfigFolder(
         @"^config/((.*/)?elasticsearch\.(ya?ml|json)|(?<log>log4j2?\.properties))(\.txt)?\z",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex LookalikeName();
+
+    [GeneratedRegex(@"synonym.*\.txt\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex SynonymsName();
+
+    // A note may underline a heading with what looks like a conflict marker.
+    [GeneratedRegex(@"(^|/)(README|LICEN[CS]E|COPYING|NOTICE)[^/]*\z|\.(md|rst)\z")]
+    private static partial Regex NoteName();
 }

@@ -72,7 +72,8 @@ internal static partial class CopiedFiles
             var remedy = path.Split('/')[0] == "config"
                 ? $"add to the Dockerfile: {kind.CopyConfigStep}"
                 : "move it into config/, or add a COPY to the Dockerfile";
-            findings.Warn(path, null, problem, remedy);
+            if (path == "elasticsearch.yml") findings.Refuse(path, null, problem, remedy);
+            else findings.Warn(path, null, problem, remedy);
         }
     }
 

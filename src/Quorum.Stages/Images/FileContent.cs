@@ -39,6 +39,13 @@ public sealed class FileContent(Func<Stream> open)
     /// <inheritdoc cref="TextFile.WithoutBom"/>
     internal FileContent WithoutBom() => HasBom ? new(OpenAfterBom) : this;
 
+    /// <summary>Reads the content as text, one line at a time.</summary>
+    internal IEnumerable<(int Number, string Text)> Lines()
+    {
+        using var reader = new StreamReader(Open());
+        for (var number = 1; reader.ReadLine() is { } line; number++) yield return (number, line);
+    }
+
     internal Utf8Check CheckUtf8()
     {
         using var stream = Open();

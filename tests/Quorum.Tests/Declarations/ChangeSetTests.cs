@@ -68,7 +68,8 @@ public sealed class ChangeSetTests
     {
         var applied = AppliedRecord.Parse("index-templates made 0123456789abcdef 0123456789abcdef e.staging")!;
         _content.AppliedRecords[applied.Id] = applied;
-        _content.Stored[applied.Id] = ClusterFolderTests.Read(("index-templates/e.staging.yml", "{index_patterns: e, priority: 1}"))[0];
+        var stored = ClusterFolderTests.Read(("index-templates/e.yml", "{index_patterns: e, priority: 1}"))[0];
+        _content.Stored[applied.Id] = stored with { Id = applied.Id };
         var wanted = ClusterFolderTests.Read(("index-templates/e.yml", $"{{index_patterns: e, priority: {priority}}}"))[0];
 
         Assert.Equal(expected, Changes([.. _declared, wanted with { Profile = "staging" }]));

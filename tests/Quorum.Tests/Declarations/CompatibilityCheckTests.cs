@@ -32,7 +32,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [Theory]
     [InlineData("logs-app-*", "priority: 100", "refused: .*built-in index template logs .*same priority 100")]
     [InlineData("*-app", "priority: 100", "refused: .*same priority 100")]
-    [InlineData("logs-app-*", "", @"warning: .*logs-\*-\*.*priority above 100")]
+    [InlineData("logs-app-*", "", @"refused: .*logs-\*-\*.*priority above 100")]
     [InlineData("metrics-*", "priority: 99", "warning: .*built-in index template metrics")]
     [InlineData("logs-app-*", "priority: 101", @"\A\z")]
     [InlineData("logstash-*", "priority: 100", @"\A\z")]

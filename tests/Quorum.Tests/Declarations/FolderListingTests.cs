@@ -44,11 +44,11 @@ public sealed class FolderListingTests : IDisposable
         expected.Split(' '), List(profiles, "ilm/a.json", "ilm/a.prod.yml", "ilm/b.staging.json", "users.yml", "users.staging.yml"));
 
     [Fact]
-    public void File_NamedAlmostAfterAProfile_GetsAWarning()
+    public void File_NamedAlmostAfterAProfile_IsRefused()
     {
         List("prod", "ilm/a.json", "ilm/a.stagign.json");
 
-        Assert.EndsWith("did you mean staging?", Assert.Single(_findings.Warnings));
+        Assert.Contains("did you mean staging?", Assert.Throws<StageException>(_findings.ThrowIfErrors).Message);
     }
 
     [Theory]

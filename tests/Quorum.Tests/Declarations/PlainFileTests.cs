@@ -1,7 +1,6 @@
 using Quorum.Declarations;
 using Quorum.Declarations.Known;
 using Quorum.Foundation;
-using Quorum.Input.Text;
 using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Declarations;
@@ -125,22 +124,19 @@ public sealed class PlainFileTests : IDisposable
     [InlineData("keep.stage", "did you mean staging?")]
     [InlineData("keep.dev", "the profiles are local, prod, staging")]
     [InlineData("keep.products", null)]
-    public void Name_ThatEndsLikeAProfile_KeepsItsMeaningWithAWarning(string name, string? expectedText)
+    public void Name_ThatEndsLikeAProfile_IsRefused(string name, string? expectedText)
     {
         _root.Write($"cluster/ilm/{name}.json", """{"policy":{"phases":{}}}""");
-        var findings = new Findings();
 
-        Assert.Equal(name, Assert.Single(Read(findings: findings)).Id.Name);
-
-        if (expectedText is null) Assert.Empty(findings.Warnings);
-        else Assert.Contains(expectedText, Assert.Single(findings.Warnings));
+        if (expectedText is null) Assert.Equal(name, Assert.Single(Read()).Id.Name);
+        else Assert.Contains(expectedText, Assert.Throws<StageException>(() => Read()).Message);
     }
 
     private static IEnumerable<string> RulesOf(Definition set) =>
         set.Body["synonyms_set"]!.AsArray().Select(rule => $"{rule!["synonyms"]}");
 
-    private IReadOnlyList<Definition> Read(string? root = null, Findings? findings = null) =>
-        ClusterFolder.Read(root ?? _root.Path, new(8, 19, 21), StagingProfile, findings);
+    private IReadOnlyList<Definition> Read(string? root = null) =>
+        ClusterFolder.Read(root ?? _root.Path, new(8, 19, 21), StagingProfile);
 
     private string Refusal() => Assert.Throws<StageException>(() => Read()).Message;
 }

@@ -14,7 +14,7 @@ public sealed class SourceFileTests
 
     [Theory]
     [InlineData("[True, FALSE, Null, ~, yes, 'true']", """[true,false,null,null,"yes","true"]""")]
-    [InlineData("[1e3, +5, .5, 1.0, 0x1F, 0o17, 010, 1_000, 1.2.3]", """[1000,5,0.5,1.0,31,15,10,"1_000","1.2.3"]""")]
+    [InlineData("[1e3, +5, .5, 1.0, 0x1F, 0o17, 1_000, 1.2.3]", """[1000,5,0.5,1.0,31,15,"1_000","1.2.3"]""")]
     [InlineData("[!!str 5, !!int '5', !!map {}]", """["5",5,{}]""")]
     [InlineData("1\n---\n# the end", "1")]
     [InlineData("!ctx.done", null)]

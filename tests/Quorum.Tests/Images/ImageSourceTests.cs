@@ -136,7 +136,7 @@ public sealed class ImageSourceTests : IDisposable
     {
         using var context = new StageContext(_folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings, SystemClock.Instance);
 
-        var error = await Assert.ThrowsAsync<StageException>(
+        var error = await Assert.ThrowsAnyAsync<StageException>(
             () => new SingleRun(context) { DryRun = true }.RunAsync(new BuildImageCommand(), CancellationToken.None));
 
         Assert.Contains("without a master", error.Message);

@@ -137,11 +137,8 @@ public sealed class SettingsFileTests : IDisposable
     }
 
     [Fact]
-    public void Setting_DottedAndNested_TheLaterWinsWithAWarning()
-    {
-        Assert.Contains("line 1", Assert.Single(_folder.Write(Yml, "node.attr.a: 1\nnode:\n  attr.a: 2").Read().Warnings));
-        Assert.Equal("node.attr.a: 2\n", _folder.SentContent(Yml));
-    }
+    public void Setting_DottedAndNested_IsRefused() =>
+        Assert.Contains("is also set on line 1", _folder.Write(Yml, "node.attr.a: 1\nnode:\n  attr.a: 2").Refusal());
 
     [Fact]
     public void Setting_OfXPack_IsReportedAsNotChecked() => Assert.Equal(

@@ -195,10 +195,9 @@ public sealed class ClusterFolderTests : LabScenario
 
     private async Task WarningsAppearUnderTheFolderAndAreNoChangeAsync()
     {
-        Write("cluster/ingest/zip.yml", "processors: [set: {field: zip, value: 007}]");
+        Write("cluster/scripts/find.yml", "script: {lang: mustache, source: '{}', params: {size: 1}}");
         var plan = await PlanAsync();
-        Assert.Matches(
-            "warning: cluster/ingest/zip.yml line 1: this value is read as a number, and loses its leading zeros", plan.Declared);
+        Assert.Matches("warning: cluster/scripts/find.yml line 1: Elasticsearch does not store params", plan.Declared);
         Assert.DoesNotContain("warning", plan.Image);
 
         Write("artifacts/plan.json", JsonSerializer.Serialize(plan.Kept, PlanJson.Default.KeptPlan));

@@ -74,12 +74,17 @@ public sealed class FileMistakeTests : LabScenario
     [InlineData("elasticsearch.yml.txt")]
     [InlineData("prod/elasticsearch.yml")]
     [InlineData("Log4j2.properties")]
-    public async Task File_ThatNoNodeReads_IsWarnedOf(string name)
+    public async Task File_ThatNoNodeReads_IsRefusedUnlessTheDockerfileMayUseIt(string name)
     {
         // On Windows and macOS, the names that differ only in case would be one file.
         File.Delete(Lab.ConfigPath);
         Lab.Copy.Write($"{ConfigFolder}/{name}", "# Nothing yet\n");
 
+        var refused = await Lab.RunAsync("Plan");
+        File.AppendAllText(Lab.PathOf(Dockerfile), "RUN true\n");
+
+        Assert.False(refused.Succeeded, refused.Output);
+        Assert.Contains($"config/{name}: Elasticsearch does not read", refused.Output);
         Assert.Matches($"warning: .*config/{name}: Elasticsearch does not read", (await Lab.MustAsync("Plan")).Output);
     }
 
@@ -98,17 +103,19 @@ public sealed class FileMistakeTests : LabScenario
     [InlineData("shop-products-*", "shop-*", 2, true)]
     [InlineData("shop-books", "shop-*", 2, true)]
     [InlineData("shop-*", "sh*", 2, true)]
+    [InlineData("shop-*-2026", "*-2026", 2, true)]
     [InlineData("shop-products-*", "shop-*", 0, false)]
     [InlineData("shop*", "shop-*", 2, false)]
     [InlineData("shop-products-*", "shop-*-old", 2, false)]
-    public async Task Template_WithinThePrefixOfAnother_IsWarnedOfIfItsPriorityIsLower(
+    public async Task Template_WithinThePatternOfAnother_IsRefusedIfItsPriorityIsLower(
         string pattern, string otherPattern, int otherPriority, bool isHidden)
     {
         Lab.Copy.Write($"{Templates}/products.yml", $"index_patterns: [\"orders\", \"{pattern}\"]\npriority: 1\n");
         Lab.Copy.Write($"{Templates}/shop.yml", $"index_patterns: [\"carts\", \"{otherPattern}\"]\npriority: {otherPriority}\n");
 
-        var plan = await Lab.MustAsync("Plan");
+        var plan = await Lab.RunAsync("Plan");
 
+        Assert.Equal(!isHidden, plan.Succeeded);
         Assert.Equal(isHidden, plan.Output.Contains($"does not apply to {pattern}, because index template shop has a higher priority"));
     }
 
@@ -145,7 +152,7 @@ public sealed class FileMistakeTests : LabScenario
     [Theory]
     [InlineData("cluster/synonyms/shop.txt")]
     [InlineData($"{ConfigFolder}/analysis/synonyms.txt")]
-    public async Task SynonymFile_WithConflictMarkersOrATrailingComment_IsWarnedOfByLine(string path)
+    public async Task SynonymFile_WithConflictMarkersOrATrailingComment_IsReportedByLine(string path)
     {
         string[] lines =
         [
@@ -154,9 +161,9 @@ public sealed class FileMistakeTests : LabScenario
         ];
         Lab.Copy.Write(path, string.Join('\n', lines));
 
-        var plan = (await Lab.MustAsync("Plan")).Output;
+        var plan = (await Lab.RunAsync("Plan")).Output;
 
-        Assert.Matches($"warning: {path} line 3: .*conflict marker", plan);
+        Assert.Matches($"(?<!warning: ){path} line 3: .*conflict marker", plan);
         Assert.Matches($"warning: {path} line 8: .*comment", plan);
         Assert.DoesNotMatch($"{path} line [1249]", plan);
     }
@@ -164,13 +171,13 @@ public sealed class FileMistakeTests : LabScenario
     [Theory]
     [InlineData("cluster/scripts/find.mustache")]
     [InlineData($"{ConfigFolder}/stopwords.txt")]
-    public async Task OtherTextFile_WithConflictMarkers_IsWarnedOf(string path)
+    public async Task OtherTextFile_WithConflictMarkers_IsRefused(string path)
     {
         Lab.Copy.Write(path, "{ \"a # b\":\n<<<<<<< HEAD\n1\n=======\n2\n>>>>>>> main\n}\n");
 
-        var plan = (await Lab.MustAsync("Plan")).Output;
+        var plan = (await Lab.RunAsync("Plan")).Output;
 
-        Assert.Matches($"warning: {path} line 2: .*conflict marker", plan);
+        Assert.Matches($"(?<!warning: ){path} line 2: .*conflict marker", plan);
         Assert.DoesNotContain($"{path} line 1", plan);
     }
 

@@ -41,7 +41,7 @@ public sealed class ScreenTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WithoutChanges_KeepsTheWarningsOfItsSections()
     {
-        Lab.Copy.Write("images/elasticsearch/config/elasticsearch.prod.yml", "indices.queries.cache.size: 12%\n");
+        Lab.Copy.Write("images/elasticsearch/elasticsearch.prod.yml", "indices.queries.cache.size: 12%\n");
         Lab.Set("InfraOptions", """tags={"team":"search"}""");
         await Lab.MustAsync("Deploy");
 

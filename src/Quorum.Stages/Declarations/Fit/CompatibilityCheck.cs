@@ -58,7 +58,7 @@ internal sealed class CompatibilityCheck
             .. Declared(Kind.Ilm).SelectMany(CheckAwaitedPolicies),
             .. _declared.Select(CheckBuiltInName),
             .. Declared(Kind.Template).Select(priorities.Check),
-            .. priorities.FindHidden([.. Declared(Kind.Template)]),
+            .. priorities.FindHiddenByHand([.. Declared(Kind.Template)]),
             .. declaredTemplates.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
             .. declaredTemplates.SelectMany(CheckSynonymSets),
             .. indices.Concat(componentIndices).Select(CheckPlacement),

@@ -13,28 +13,26 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
         .FirstOrDefault(problem => problem is not null);
 
     /// <summary>Finds the patterns for which Elasticsearch would always choose another template. Templates are never merged.</summary>
+    /// <remarks>A pattern is matched as if it were an index's name, so only another wildcard can cover its wildcard.</remarks>
+    public static IEnumerable<Incompatibility> FindHidden(IEnumerable<Definition> templates, IReadOnlyCollection<Definition> others) =>
+        from template in templates
+        from pattern in JsonTree.Texts(template.Body["index_patterns"])
+        from other in others
+        where other.Matches(pattern) && other.Priority > template.Priority
+        select new Incompatibility(
+            template,
+            $"this template does not apply to {pattern}, because {other.Id.DisplayName} has a higher priority",
+            $"set a priority above {other.Priority}, and copy from the other template what these indices need; or delete the pattern");
+
+    /// <summary>These are only warnings, because a template that somebody adds in an incident must not block every deployment.</summary>
     /// <param name="declared">The templates that have a file.</param>
-    public IEnumerable<Incompatibility> FindHidden(IReadOnlyList<Definition> declared)
+    public IEnumerable<Incompatibility> FindHiddenByHand(IReadOnlyList<Definition> declared)
     {
         // A template that Quorum has applied either has a file, or is about to be removed.
-        var madeByHand = content.Stored.Values.Where(each => each.Id.Kind == Kind.Template && !content.AppliedRecords.ContainsKey(each.Id));
-        var templates = declared.UnionBy(madeByHand, each => each.Id).ToList();
-        return
-            from template in declared
-            from other in templates
-            where other.Priority > template.Priority
-            from pattern in PatternsOf(template)
-            where PatternsOf(other).Any(otherPattern => Covers(otherPattern, pattern))
-            select new Incompatibility(
-                template,
-                $"this template does not apply to {pattern}, because {other.Id.DisplayName} has a higher priority",
-                $"set a priority above {other.Priority}, and copy from the other template what these indices need");
+        var madeByHand = content.Stored.Values.ExceptBy(declared.Select(each => each.Id), each => each.Id)
+            .Where(each => !content.AppliedRecords.ContainsKey(each.Id));
+        return FindHidden(declared, [.. madeByHand]);
     }
-
-    private static IEnumerable<string> PatternsOf(Definition template) => JsonTree.Texts(template.Body["index_patterns"]);
-
-    private static bool Covers(string outer, string inner) =>
-        outer == inner || (outer is [.. var prefix, '*'] && inner.StartsWith(prefix, StringComparison.Ordinal));
 
     private IEnumerable<Definition> BuiltInTemplates()
     {
@@ -67,6 +65,7 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
         return new(
             template,
             $"this template does not apply to {builtInPattern}, because the built-in {builtIn.Id} has a higher priority",
-            remedy);
+            remedy,
+            IsRefused: overlapping.Exists(builtIn.Matches));
     }
 }

@@ -45,9 +45,8 @@ internal static partial class ProfilesSettings
         return context with { Entries = [.. others.Append(profileEntry).OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
     }
 
-    public static void WarnOfMisplacedFile(string path, Findings findings) => findings.Warn(
-        path, null,
-        "Elasticsearch does not read this file. It is still copied into every profile's image, so editing it causes needless restarts",
+    public static Problem MisplacedFileProblem => new(
+        "Elasticsearch does not read this file",
         $"to use the file as one profile's elasticsearch.yml, move it next to the Dockerfile, "
             + $"and set {Parameter} in that profile to the file's name; see {Advice.Docs("settings-per-profile")}");
 

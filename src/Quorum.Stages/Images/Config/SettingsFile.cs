@@ -124,7 +124,6 @@ internal sealed partial class SettingsFile
 
     private void ReadMapping(string prefix, int depth)
     {
-        var keys = new HashSet<string>();
         _parser.Consume<MappingStart>();
         while (!_parser.TryConsume<MappingEnd>(out _))
         {
@@ -146,21 +145,16 @@ internal sealed partial class SettingsFile
             else
             {
                 var setting = ReadValue(name, line);
-                if (setting is not null) Add(setting, isDuplicateKey: !keys.Add(name));
+                if (setting is not null) Add(setting);
             }
         }
     }
 
-    // Repeating the same YAML key is an error, as it is in Elasticsearch. Writing a setting once as a.b and once as b nested under a causes
-    // only a warning, because Elasticsearch then uses the later value.
-    private void Add(Setting setting, bool isDuplicateKey)
+    // Elasticsearch accepts a setting that is written once as a.b and once as b nested under a, but silently drops the earlier value.
+    private void Add(Setting setting)
     {
         if (_settings.Remove(setting.Name, out var earlier))
-        {
-            var problem = $"{setting.Name} is also set on line {earlier.Line}";
-            if (isDuplicateKey) _findings.Refuse(_path, setting.Line, problem, "delete one of them");
-            else _findings.Warn(_path, setting.Line, problem, "delete one of them; only the later value takes effect");
-        }
+            _findings.Refuse(_path, setting.Line, $"{setting.Name} is also set on line {earlier.Line}", "delete one of them");
 
         _settings.Add(setting.Name, setting);
     }

@@ -18,6 +18,9 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
     /// <param name="finding">A complete text with the file, the line, the problem and the remedy.</param>
     public void Refuse(string finding) => _refusals.Add($"{folder}/{finding}");
 
+    /// <param name="problem">A problem whose text has the folder, the file, the line and the remedy.</param>
+    public void Refuse(Problem problem) => _refusals.Add($"{problem}");
+
     public void Warn(string file, int? line, string problem, Remedy remedy) =>
         _warnings.Add(Text(file, line, problem, remedy));
 

@@ -1,0 +1,22 @@
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Images;
+using Quorum.Running;
+
+namespace Quorum.Deploy;
+
+/// <summary>Checks <c>cluster/</c> and the images' folders together, so that one run names all their mistakes.</summary>
+internal static class CheckoutFiles
+{
+    /// <summary>A mistake may stay on the main branch for weeks, so a job that gets this refusal still does its urgent work.</summary>
+    /// <returns>Null if no file is refused.</returns>
+    public static HeldBackException? Refusal(CommandRun run)
+    {
+        var ofDefinitions = Problem.Of(() => ClusterDeclarations.Read(run.Settings));
+        Problem?[] problems = [ofDefinitions, Problem.Of(() => _ = run.Image.Source), Problem.Of(() => _ = run.Image.Kibana?.Source)];
+        if (Problem.ToException(problems) is not { } refusal) return null;
+
+        return new(refusal.Message, refusal.Remedy) { IsCheckoutIncomplete = ofDefinitions is not null };
+    }
+}
