@@ -26,6 +26,7 @@ internal static class ApplyArea
 
         var store = new ResourceStore(world);
         world.Set(store);
+        world.Set<IAppliedTags>(store);
         world.State.Add(store);
         var provider = new Provider(world, store);
         world.Set(provider);

@@ -17,10 +17,14 @@ internal sealed class DeniedTypes
 
     public static string Reason(string action) => $"the caller is not authorized to perform: {action} {CompanyRules.DenialMessage}";
 
-    /// <summary>Returns true for an operation that looks a denied type up, such as <c>DescribeNatGateways</c>.</summary>
-    public bool DeniesLookup(string operation) => All.Select(ShortNameOf).Any(kind =>
-        operation == $"Describe{kind}s"
-        || (kind == ShortNameOf(GraphRoles.ProviderType) && operation == IdentityProviderCalls.GetOperation));
+    /// <summary>Returns true for an action that looks a denied type up, such as <c>ec2:DescribeNatGateways</c>.</summary>
+    public bool DeniesLookup(string action) => All.Any(type => type switch
+    {
+        GraphRoles.ProviderType => action == $"iam:{IdentityProviderCalls.GetOperation}",
+        GraphTopics.TopicType => action == "sns:ListTagsForResource",
+        CloudWatch.AlarmStore.Type => action is "cloudwatch:DescribeAlarms" or "cloudwatch:ListTagsForResource",
+        _ => action.EndsWith($":Describe{ShortNameOf(type)}s", StringComparison.Ordinal),
+    });
 
     private static string ShortNameOf(string type) => type.Split(':')[^1];
 }

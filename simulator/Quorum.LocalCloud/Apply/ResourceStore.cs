@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Apply;
 
 /// <summary>Stores every resource in the account, including resources that no stack tracks.</summary>
-internal sealed class ResourceStore(World world) : IEntryPart
+internal sealed class ResourceStore(World world) : IEntryPart, IAppliedTags
 {
     /// <summary>The resources by URN. If a resource is created twice, the duplicate's key is the URN followed by a number.</summary>
     private readonly OrderedDictionary<string, GraphResource> _all = [];
@@ -16,6 +16,12 @@ internal sealed class ResourceStore(World world) : IEntryPart
     public Graph Graph => new(new() { ["region"] = world.Region }, _all.Values);
 
     public GraphResource? Find(string urn) => _all.GetValueOrDefault(urn);
+
+    public IReadOnlyDictionary<string, string> OfEcsCluster(string name) => TagsOf(ResourceTypes.Cluster, name);
+
+    public IReadOnlyDictionary<string, string> OfAlarm(string name) => TagsOf(CloudWatch.AlarmStore.Type, name);
+
+    public IReadOnlyDictionary<string, string> OfTopic(string name) => TagsOf(GraphTopics.TopicType, name);
 
     public void Put(GraphResource resource) => Put(resource.Urn, resource);
 
@@ -40,4 +46,8 @@ internal sealed class ResourceStore(World world) : IEntryPart
         _all[key] = resource;
         world.State.Changed(Name, key);
     }
+
+    // If several stacks have created a resource, the last one has overwritten it.
+    private SortedDictionary<string, string> TagsOf(string type, string awsName) =>
+        _all.Values.LastOrDefault(resource => resource.Type == type && resource.AwsName == awsName)?.Tags() ?? [];
 }

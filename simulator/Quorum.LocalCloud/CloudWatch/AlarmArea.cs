@@ -7,7 +7,7 @@ namespace Quorum.LocalCloud.CloudWatch;
 internal static class AlarmArea
 {
     private const string TargetPrefix = "GraniteServiceVersion20100801";
-    private const int MaxRecords = 100;
+    private const int MaxRecords = 100, UsualRecords = 50;
 
     private static readonly PageForm Paging = new("MaxRecords", "NextToken", MetricCalls.InvalidValueError, "InvalidNextToken");
 
@@ -28,33 +28,55 @@ internal static class AlarmArea
         operations.Add(TargetPrefix, "GetMetricData", MetricCalls.Get);
         operations.Add(TargetPrefix, "SetAlarmState", r => SetState(store, r));
         operations.Add(TargetPrefix, "DescribeAlarmHistory", r => DescribeHistory(store, r));
-        operations.Add(TargetPrefix, "DescribeAlarms", r =>
-        {
-            r.Refuse(MetricCalls.InvalidValueError, "AlarmNames", "ChildrenOfAlarmName", "ParentsOfAlarmName", "ActionPrefix", "NextToken");
-            var (prefix, state) = (r.Text("AlarmNamePrefix") ?? "", r.Text("StateValue"));
-            return new
-            {
-                MetricAlarms = store.All
-                    .Where(each => each.Alarm.Name.StartsWith(prefix, StringComparison.Ordinal) && (state ?? each.State) == each.State)
-                    .Select(each => new
-                    {
-                        AlarmName = each.Alarm.Name,
-                        AlarmDescription = each.Alarm.Description,
-                        StateValue = each.State,
-                        StateReason = each.Reason,
-                        ActionsEnabled = true,
-                        each.Alarm.AlarmActions,
-                        each.Alarm.Threshold,
-                        ComparisonOperator = each.Alarm.Comparison,
-                        TreatMissingData = each.Alarm.Missing,
-                    }),
-            };
-        });
+        operations.Add(TargetPrefix, "DescribeAlarms", r => Describe(store, r));
+        operations.Add(TargetPrefix, "ListTagsForResource", r => ListTags(store, r));
     }
 
-    private static string ResourceOf(AwsRequest call) => call.Operation is "SetAlarmState" or "DescribeAlarmHistory"
-        ? AlarmHistory.Arn(call.Region, call.Text("AlarmName"))
-        : Right.Any;
+    private static string ResourceOf(AwsRequest call) => call.Operation switch
+    {
+        "SetAlarmState" or "DescribeAlarmHistory" => AlarmHistory.Arn(call.Region, call.Text("AlarmName")),
+        "ListTagsForResource" => call.Text("ResourceARN") ?? Right.Any,
+        _ => Right.Any,
+    };
+
+    private static object Describe(AlarmStore store, AwsRequest call)
+    {
+        call.Refuse(MetricCalls.InvalidValueError, "ChildrenOfAlarmName", "ParentsOfAlarmName", "ActionPrefix");
+        var (names, prefix, state) = (call.Texts("AlarmNames"), call.Text("AlarmNamePrefix") ?? "", call.Text("StateValue"));
+        if (names.Count > MaxRecords) throw new AwsException("ValidationException", $"AlarmNames can have at most {MaxRecords} members");
+        if (names.Count > 0 && prefix != "") throw new AwsException("ValidationException", "AlarmNames excludes AlarmNamePrefix");
+
+        var matches = store.All
+            .Where(each => names.Count == 0 || names.Contains(each.Alarm.Name))
+            .Where(each => each.Alarm.Name.StartsWith(prefix, StringComparison.Ordinal) && (state ?? each.State) == each.State);
+        var (page, next) = call.Page([.. matches], Paging, MaxRecords, UsualRecords);
+        return new
+        {
+            MetricAlarms = page.Select(each => new
+            {
+                AlarmName = each.Alarm.Name,
+                AlarmArn = AlarmHistory.Arn(call.Region, each.Alarm.Name),
+                AlarmDescription = each.Alarm.Description,
+                StateValue = each.State,
+                StateReason = each.Reason,
+                ActionsEnabled = true,
+                each.Alarm.AlarmActions,
+                each.Alarm.Threshold,
+                ComparisonOperator = each.Alarm.Comparison,
+                TreatMissingData = each.Alarm.Missing,
+            }),
+            NextToken = next,
+        };
+    }
+
+    private static object ListTags(AlarmStore store, AwsRequest call)
+    {
+        var arn = call.Required("ResourceARN");
+        var alarm = store.All.Select(each => each.Alarm).FirstOrDefault(each => AlarmHistory.Arn(call.Region, each.Name) == arn)
+            ?? throw new AwsException("ResourceNotFoundException", $"The resource {arn} does not exist", status: 404);
+        var tags = call.World.Get<IAppliedTags>().OfAlarm(alarm.Name);
+        return new { Tags = tags.Select(tag => new { tag.Key, tag.Value }) };
+    }
 
     private static object? SetState(AlarmStore store, AwsRequest call)
     {

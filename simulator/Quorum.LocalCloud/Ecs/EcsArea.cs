@@ -33,9 +33,11 @@ internal static class EcsArea
             if (name.Length is 0 or > MaxNameLength || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
                 throw EcsException.Invalid("Invalid identifier: Identifier is for " + name);
             var cluster = model.CreateCluster(name);
+            model.TagCluster(cluster, TagLimits.TagsOf(r.Body));
             return new { cluster = new { clusterArn = cluster.Arn, clusterName = cluster.Name, status = "ACTIVE" } };
         });
         Add("ListClusters", r => List(r, "clusterArns", model.Clusters.Select(c => c.Arn)));
+        Add("DescribeClusters", ClusterDescriptions.Describe);
 
         Add("ListContainerInstances", r =>
         {
@@ -158,10 +160,16 @@ internal static class EcsArea
         });
         Add("DescribeTasks", r => Describe(r, "tasks", "task", MaxDescribed, model.FindTask, EcsAnswers.Task));
 
-        // Later tags need a right of their own and mean nothing else here.
+        // Later tags need a right of their own. Only a cluster keeps them here.
         Add("TagResource", r =>
         {
             var arn = r.Required("resourceArn", "InvalidParameterException");
+            if (model.Clusters.FirstOrDefault(cluster => cluster.Arn == arn) is { } tagged)
+            {
+                model.TagCluster(tagged, TagLimits.TagsOf(r.Body));
+                return new { };
+            }
+
             var isService = model.Clusters.SelectMany(cluster => cluster.Services).Any(service => service.Arn == arn);
             return isService || model.FindTaskDefinition(arn) is not null
                 ? new { }

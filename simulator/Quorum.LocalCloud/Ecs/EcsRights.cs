@@ -48,6 +48,7 @@ internal static class EcsRights
             ],
             "ListServices" or "ListTasks" => [new(action, Right.Any, inCluster)],
             "DeregisterContainerInstance" or "ListContainerInstances" => [new(action, Arn("cluster/" + cluster))],
+            "DescribeClusters" => [.. ClusterDescriptions.NamesIn(request).Select(name => new Right(action, Arn("cluster/" + name)))],
             "DescribeContainerInstances" => Each("container-instance", request.Texts("containerInstances")),
             "DescribeServices" => Each("service", request.Texts("services")),
             "DeleteService" => Each("service", [request.Text("service")]),

@@ -100,7 +100,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         // Anyone may call GetCallerIdentity.
         if (action != "sts:GetCallerIdentity") sessions?.Require(request, rights);
 
-        if (world.Find<Provider>()?.Denied.DeniesLookup(request.Operation) == true)
+        if (world.Find<Provider>()?.Denied.DeniesLookup(action) == true)
             throw new AwsException("AccessDenied", DeniedTypes.Reason(action), StatusCodes.Status403Forbidden);
         if (world.Find<Provider>()?.CompanyPolicy?.Check(request).ToList() is [_, ..] lacks)
             throw new AwsException(

@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Sns;
 
-/// <summary>The part of SNS that alarms need: the list of subscriptions, and the confirmation and unsubscribe links.</summary>
+/// <summary>The part of SNS that alarms need: a topic's tags and subscriptions, and the confirmation and unsubscribe links.</summary>
 internal static class SnsArea
 {
     public const string ConfirmationPath = "/sns/confirmation", UnsubscribePath = "/sns/unsubscribe";
@@ -20,7 +20,9 @@ internal static class SnsArea
         var store = new TopicStore(world);
         world.Set(store);
         world.State.Add(store);
-        operations.AddService(AwsXml.Sns, "sns", call => [new($"sns:{call.Operation}", call.Text("TopicArn") ?? Right.Any)]);
+        operations.AddService(
+            AwsXml.Sns, "sns", call => [new($"sns:{call.Operation}", call.Text("TopicArn") ?? call.Text("ResourceArn") ?? Right.Any)]);
+        operations.Add(AwsXml.Sns, "ListTagsForResource", call => ListTags(store, call));
         operations.Add(AwsXml.Sns, "ListSubscriptionsByTopic", call => List(store, call));
 
         MapLink(ConfirmationPath, "Token", store.Confirm, "The subscription is confirmed.");
@@ -35,6 +37,14 @@ internal static class SnsArea
             var text = isDone ? successMessage : "This link is invalid, has expired or has already been used.";
             await context.Response.WriteAsync($"{text}\n", context.RequestAborted);
         });
+    }
+
+    private static object ListTags(TopicStore store, AwsRequest call)
+    {
+        var topic = store.Find(call.Required("ResourceArn", InvalidParameter))
+            ?? throw new AwsException("ResourceNotFound", "Resource does not exist", StatusCodes.Status404NotFound);
+        var tags = call.World.Get<IAppliedTags>().OfTopic(topic.Arn.Split(':')[^1]);
+        return new { Tags = tags.Select(tag => new { tag.Key, tag.Value }) };
     }
 
     private static object List(TopicStore store, AwsRequest call)

@@ -5,6 +5,9 @@ namespace Quorum.Models.Ecs;
 /// <summary>A cluster and everything in it. Iteration order is the order of creation, so that runs repeat.</summary>
 public sealed record EcsCluster(string Arn, string Name, DateTimeOffset CreatedAt)
 {
+    /// <summary>The tags that calls of the API have set, or null if there are none.</summary>
+    public Dictionary<string, string>? Tags { get; set; }
+
     [JsonIgnore] public List<EcsInstance> Instances { get; } = [];
 
     [JsonIgnore] public List<EcsService> Services { get; } = [];

@@ -52,6 +52,15 @@ public sealed partial class EcsModel(
         return cluster;
     }
 
+    /// <summary>The names of the deleted clusters, which ECS goes on describing as INACTIVE.</summary>
+    public HashSet<string> DeletedClusters { get; } = [];
+
+    public void TagCluster(EcsCluster cluster, IEnumerable<(string Key, string Value)> tags)
+    {
+        foreach (var (key, value) in tags) (cluster.Tags ??= [])[key] = value;
+        Touch(cluster);
+    }
+
     /// <summary>By name or ARN; null is the cluster named <c>default</c>.</summary>
     public EcsCluster? FindCluster(string? nameOrArn)
     {
@@ -72,6 +81,7 @@ public sealed partial class EcsModel(
         if (cluster.Tasks.Values.Any(task => task.LastStatus != EcsTaskStatus.Stopped))
             throw new EcsException("ClusterContainsTasksException", "The Cluster cannot be deleted while Tasks are active.");
         _clusters.Remove(cluster);
+        DeletedClusters.Add(cluster.Name);
         Touch(cluster);
         foreach (var service in cluster.Services) Touch(service);
         foreach (var task in cluster.Tasks.Keys) Changed?.Invoke(EcsKind.Task, task);
