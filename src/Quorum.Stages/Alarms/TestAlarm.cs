@@ -96,7 +96,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
     private Task<JsonNode> CallAsync(string operation, JsonObject request) => AwsFailures.Explain(
         $"The alarm {name} could not be tested",
         $"cloudwatch:{operation}",
-        () => CloudWatchCall.SendAsync(aws, operation, request, cancellation));
+        () => CloudWatchCall.SendAsync(aws.SigningClient, operation, request, cancellation));
 
     private static double TimeOf(JsonNode item) => (double)item["Timestamp"]!;
 

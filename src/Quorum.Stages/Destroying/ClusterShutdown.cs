@@ -1,9 +1,13 @@
 using Amazon.ECS;
 using Amazon.ECS.Model;
+using Quorum.Clients.Aws;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Provisioning;
 using Quorum.Rollout;
+using Quorum.Stack.Company;
+using Quorum.Stack.Graph;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Destroying;
@@ -12,7 +16,7 @@ namespace Quorum.Destroying;
 /// Deletes the ECS services, because ECS cannot delete a cluster that has services. Pulumi does not manage the services, because the roll
 /// creates them.
 /// </summary>
-internal sealed class ClusterShutdown(StageContext context)
+internal sealed class ClusterShutdown(StageContext context, ResourceGraph stack)
 {
     /// <summary>How long to wait for ECS to stop the tasks or remove the services. This is longer than a node's stop timeout.</summary>
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
@@ -21,9 +25,36 @@ internal sealed class ClusterShutdown(StageContext context)
 
     private string ClusterName => context.Settings.EcsClusterName;
 
+    /// <summary>False if the stack has no ECS cluster of this name. One that exists anyway belongs to somebody else.</summary>
+    private bool IsInStack => IsInStackAs(AwsTypes.EcsCluster, ClusterName);
+
+    /// <summary>Returns the services that the shutdown deletes.</summary>
+    /// <exception cref="StageException">The ECS cluster has a service that is neither Quorum's nor in the stack.</exception>
+    public async Task<IReadOnlyList<Service>> RequireOwnServicesAsync(CancellationToken cancellation)
+    {
+        if (!IsInStack) return [];
+
+        var services = await AwsFailures.Explain(
+            "The ECS cluster's services could not be read",
+            "ecs:Describe*, ecs:List*",
+            () => context.EcsCluster.ServicesAsync(cancellation));
+        var foreign = services
+            .Where(service => service.Status == "ACTIVE" && !ForeignResources.IsOurs(service, context.Settings.ClusterName))
+            .Select(service => service.ServiceName)
+            .Where(name => !IsInStackAs(AwsTypes.EcsService, name))
+            .ToList();
+        if (foreign.Count == 0) return services;
+
+        throw new StageException(
+            $"Nothing was deleted, because the ECS cluster {ClusterName} has services that Quorum did not create: {Words.List(foreign)}.",
+            $"ask their owners to delete them or move them to another ECS cluster, then {Advice.Rerun}");
+    }
+
     public async Task RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var services = await context.EcsCluster.ServicesAsync(cancellation);
+        if (!IsInStack) return;
+
+        var services = await RequireOwnServicesAsync(cancellation);
         foreach (var service in services)
         {
             progress.Report(new(service.ServiceName, "stopping"));
@@ -34,6 +65,8 @@ internal sealed class ClusterShutdown(StageContext context)
         await WaitForTasksAsync(cancellation);
         await WaitForServicesAsync([.. services.Select(service => service.ServiceName)], cancellation);
     }
+
+    private bool IsInStackAs(string type, string name) => stack.OfType(type).Any(resource => resource.Text("name") == name);
 
     private async Task WaitForTasksAsync(CancellationToken cancellation)
     {

@@ -53,7 +53,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await RequireReshapingFinishedAsync(context, stack.State.Graph, plan, run.Cancellation);
 
         stack.Log.ReportTeardown(Teardown.StepsOf(stack.State.Graph, plan));
-        await ListForeignResourcesAsync(run, stack.State.Graph);
+        await CheckForeignResourcesAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
             throw new StageException(
@@ -68,7 +68,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         {
             await run.Work.BeforeWriteAsync(Change.Lasting);
             await RecordIntentAsync(context, stack.State.Graph, plan, run.Cancellation);
-            await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
+            await new ClusterShutdown(context, stack.State.Graph).RunAsync(run.Progress, run.Cancellation);
             await teardown.EmptyBucketsAsync(plan, run.Cancellation);
 
             if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(WorkConditions.DeletingDataMarker);
@@ -104,7 +104,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         {
             Teardown.RequirePermissions(await context.StackSettingsAsync(run.Cancellation), stack, plan);
             await RequireReshapingFinishedAsync(context, stack, plan, run.Cancellation);
-            await ListForeignResourcesAsync(run, stack);
+            await CheckForeignResourcesAsync(run, stack);
             await ListRemainingResourcesAsync(run, stack, plan.Kept, "would remain");
         }
 
@@ -157,10 +157,12 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         return report;
     }
 
-    private static async Task ListForeignResourcesAsync(CommandRun run, ResourceGraph stack)
+    private static async Task CheckForeignResourcesAsync(CommandRun run, ResourceGraph stack)
     {
+        await new ClusterShutdown(run.Context, stack).RequireOwnServicesAsync(run.Cancellation);
+
         var aws = run.Context.Aws;
-        var resources = await new ForeignResources(aws.Ecs, aws.SigningClient, run.Settings.Infra, stack, run.Cancellation).FindAsync();
+        var resources = await new ForeignResources(aws.SigningClient, run.Settings.Infra, stack, run.Cancellation).FindAsync();
         if (resources.Count > 0) run.Output.Say("Quorum did not create these resources, but they are deleted with the cluster:");
         foreach (var resource in resources) run.Output.Say($"  {resource}");
 

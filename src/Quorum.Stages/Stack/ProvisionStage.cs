@@ -1,6 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning.Pinning;
+using Quorum.Rollout;
 using Quorum.Settings;
 using Quorum.Stack;
 using Quorum.Stack.Balancer;
@@ -136,6 +137,7 @@ public sealed class ProvisionStage(
             if (!preview.MayRefresh) previewedPlan = await PlanWithoutForeignTagsAsync(stack, previewedPlan, cancellation);
 
             previewedPlan = await GuardAsync(stack, previewedPlan, settings, cancellation);
+            await RequireFreeNamesAsync(stack, previewedPlan, cancellation);
             return await CheckGitHubProviderAsync(stack, previewedPlan, cancellation);
         }
     }
@@ -153,6 +155,24 @@ public sealed class ProvisionStage(
 
         var plan = await stack.Engine.PreviewAsync(refresh: false, cancellation);
         return plan with { Drifted = earlierPlan.Drifted };
+    }
+
+    private Task RequireFreeNamesAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation) => VolumeFinder is null
+        ? Task.CompletedTask
+        : new TakenNames(stack.Clients, stack.Settings, cancellation).RequireFreeAsync(plan.Creates, stack.State.Graph);
+
+    // A preview also works for a role that may not look the names up. The update itself is then refused.
+    private async Task<StackPlan> PreviewFreeNamesAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
+    {
+        try
+        {
+            await RequireFreeNamesAsync(stack, plan, cancellation);
+            return plan;
+        }
+        catch (StageException failure) when (failure.InnerException is { IsPortFailure: true })
+        {
+            return plan with { Warnings = [.. plan.Warnings, $"not checked: {failure.Message}"] };
+        }
     }
 
     private async Task<StackPlan> CheckGitHubProviderAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
@@ -198,6 +218,7 @@ public sealed class ProvisionStage(
         var volumesToAdopt = readsAccount ? await VolumesToAdoptAsync(stack, plan, cancellation) : [];
         plan = new GuessedImports(stack).AddTo(plan).WithImports([.. volumesToAdopt, .. stack.State.WronglySuperseded]);
         plan = await GuardAsync(stack, plan, settings, cancellation);
+        if (readsAccount) plan = await PreviewFreeNamesAsync(stack, plan, cancellation);
         if (readsAccount) plan = await CheckGitHubProviderAsync(stack, plan, cancellation);
 
         plan = previousSubnets.AddToPreview(plan);

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Amazon.EC2;
-using Amazon.ECS;
 using Amazon.KeyManagementService;
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
@@ -104,8 +103,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
     {
         var graph = await config.GraphAsync();
         var resources = graph.Resources.Select(each => each.Name is "vpc" or "dns-zone" ? each with { Id = IdOf(each.Name) } : each);
-        using var ecs = new AmazonECSClient(WithMotoEndpoint(new AmazonECSConfig()));
-        return await new ForeignResources(ecs, SigningClient, config, graph with { Resources = [.. resources] }, default).FindAsync();
+        return await new ForeignResources(SigningClient, config, graph with { Resources = [.. resources] }, default).FindAsync();
     }
 
     private async Task<string> AddVpcAsync() =>

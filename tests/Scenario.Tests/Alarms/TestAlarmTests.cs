@@ -40,7 +40,7 @@ public sealed class TestAlarmTests : LabScenario
 
         var setToOkRequest = new JsonObject { ["AlarmName"] = "quorum-test/red", ["StateValue"] = "OK", ["StateReason"] = "none" };
         await Assert.ThrowsAsync<RefusedPortException>(
-            () => CloudWatchCall.SendAsync(workflow.Aws, "SetAlarmState", setToOkRequest, default));
+            () => CloudWatchCall.SendAsync(workflow.Aws.SigningClient, "SetAlarmState", setToOkRequest, default));
     }
 
     /// <summary>

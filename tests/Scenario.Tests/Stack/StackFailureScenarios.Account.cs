@@ -10,13 +10,13 @@ public abstract partial class StackFailureScenarios
     private const string ProvisionWithOwnKey = $"{Provision} --infra-options kmsKey=own";
 
     [Fact]
-    public async Task Topic_ThatMayNeitherBeCreatedNorRead_IsForgottenAsAdvised()
+    public async Task Provider_ThatMayNeitherBeCreatedNorRead_IsForgottenAsAdvised()
     {
         using var engine = await BeginAsync();
         await Lab.MustAsync(Provision);
         using var http = Client();
-        await http.PutAsync($"denied-types/{GraphTopics.TopicType}", null);
-        await FailsAsync($"{Provision} --infra-options alarmEmails=ops@example.org", "sns:CreateTopic");
+        await http.PutAsync($"denied-types/{GraphRoles.ProviderType}", null);
+        await FailsAsync($"{Provision} --infra-options {GitHubOption}", "iam:CreateOpenIdConnectProvider");
 
         var blocked = await FailsAsync(Provision, "--allow forget-");
         var run = await Lab.MustAsync(PrintedAdvice.AllCommands(blocked.Output).Last(words => words.Contains("--allow")));

@@ -16,19 +16,19 @@ internal static class CloudWatchCall
         QuorumSettings settings, IClock clock, string operation, JsonObject request, CancellationToken cancellation)
     {
         using var aws = new AwsClients(settings, clock);
-        return await SendAsync(aws, operation, request, cancellation);
+        return await SendAsync(aws.SigningClient, operation, request, cancellation);
     }
 
-    /// <summary>Sends one request with the credentials of these clients.</summary>
+    /// <summary>Sends one request with the credentials of a run's clients.</summary>
     public static Task<JsonNode> SendAsync(
-        AwsClients aws, string operation, JsonObject request, CancellationToken cancellation) =>
+        Func<string, HttpClient> createSignedClient, string operation, JsonObject request, CancellationToken cancellation) =>
         AwsFailures.Classify(
-            $"cloudwatch:{operation}", () => PostAsync(aws, operation, request, cancellation), cancellation);
+            $"cloudwatch:{operation}", () => PostAsync(createSignedClient, operation, request, cancellation), cancellation);
 
     private static async Task<JsonNode> PostAsync(
-        AwsClients aws, string operation, JsonObject request, CancellationToken cancellation)
+        Func<string, HttpClient> createSignedClient, string operation, JsonObject request, CancellationToken cancellation)
     {
-        using var http = aws.SigningClient(Service);
+        using var http = createSignedClient(Service);
         return await JsonCall.PostAsync(http, new("CloudWatch", TargetPrefix, "1.0"), operation, request, cancellation);
     }
 }

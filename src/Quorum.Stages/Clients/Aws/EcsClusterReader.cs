@@ -28,6 +28,17 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
 
     private ImmutableArray<ContainerInstance> _readyInstances = [];
 
+    /// <summary>Returns true if the ECS cluster exists, and lacks the tag of the given Quorum cluster.</summary>
+    public async Task<bool> IsForeignAsync(string owner, CancellationToken cancellation)
+    {
+        var request = new DescribeClustersRequest { Clusters = [cluster], Include = ["TAGS"] };
+        var response = await AskAsync(() => ecs.DescribeClustersAsync(request, cancellation), cancellation);
+
+        // A deleted cluster stays INACTIVE for a while, without its tags.
+        return response.Clusters is [{ Status: not "INACTIVE" } found]
+            && found.Tags?.Find(tag => tag.Key == TaggedInstances.ClusterTag)?.Value != owner;
+    }
+
     /// <returns>All services; none when the cluster does not exist.</returns>
     public async Task<IReadOnlyList<Service>> ServicesAsync(CancellationToken cancellation)
     {

@@ -1,5 +1,10 @@
 using Quorum.Cluster;
+using Quorum.Infra;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Pinning;
 using Quorum.Stack;
+using Quorum.Stack.Company;
+using Quorum.Stack.Graph;
 using Quorum.Verification;
 
 namespace Quorum.Deploy.Guards;
@@ -17,5 +22,10 @@ internal static class AccountGuards
     {
         var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);
         await run.Context.RequireCompatibleAccountAsync(stack, run.Progress, run.Cancellation);
+        if (run.IsPreview || stack is null || stack.OfType(AwsTypes.EcsCluster).Any()) return;
+
+        // ProvisionInfra would also refuse a taken name, but by then the push would have tagged an image for a cluster of that name.
+        var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(AmiLock.Pinned(run.Settings), run.Settings.Profile));
+        await new TakenNames(run.Context.StackClients(), run.Settings, run.Cancellation).RequireFreeAsync(declared.Resources, stack);
     }
 }

@@ -1,6 +1,4 @@
-using Amazon.ECS;
 using Amazon.ECS.Model;
-using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Infra;
 using Quorum.Infra.Components;
@@ -10,9 +8,9 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Finds resources that others have added to the ECS cluster or the private hosted zone, and would lose on Destroy.</summary>
+/// <summary>Finds resources that others have added to the private hosted zone, and would lose on Destroy.</summary>
 internal sealed class ForeignResources(
-    IAmazonECS ecs, Func<string, HttpClient> createSignedClient, InfraConfig config, ResourceGraph stack, CancellationToken cancellation)
+    Func<string, HttpClient> createSignedClient, InfraConfig config, ResourceGraph stack, CancellationToken cancellation)
 {
     /// <summary>
     /// Returns true for a service of Quorum, which is recognized by a task family named after the cluster and the service.
@@ -26,28 +24,19 @@ internal sealed class ForeignResources(
         return SlotSpec.IsName(name) && family == SlotSpec.AwsName(cluster, name);
     }
 
-    /// <returns>A line for each resource that Quorum did not create. If the ECS cluster or the hosted zone cannot be read, a line reports
-    /// that failure.</returns>
+    /// <returns>A line for each resource that Quorum did not create, or a line that says why the hosted zone cannot be read.</returns>
     public async Task<List<string>> FindAsync()
     {
-        var found = await FindOrDescribeErrorAsync("the ECS cluster", ServicesAsync);
-        if (stack.Named(Discovery.ZoneName) is not { } zone) return found;
+        if (stack.Named(Discovery.ZoneName) is not { } zone) return [];
 
         using var http = createSignedClient(HostedZone.Service);
         var hosted = new HostedZone(http, zone.Id!, cancellation);
         var location = $"the hosted zone {config.DnsZone}";
-        found.AddRange(await FindOrDescribeErrorAsync(location, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
-        return found;
-    }
+        return await AwsFailures.OrElse(
+            failure => [$"anything that others have added to {location}, which could not be read ({failure.Message})"],
+            () => AwsFailures.Classify(location, ReadAsync, cancellation));
 
-    private Task<List<string>> FindOrDescribeErrorAsync(string location, Func<Task<List<string>>> find) => AwsFailures.OrElse(
-        failure => [$"anything that others have added to {location}, which could not be read ({failure.Message})"],
-        () => AwsFailures.Classify(location, find, cancellation));
-
-    private async Task<List<string>> ServicesAsync()
-    {
-        var services = await new EcsClusterReader(ecs, config.ClusterName).ServicesAsync(cancellation);
-        return [.. services.Where(each => !IsOurs(each, config.ClusterName)).Select(each => $"the ECS service {each.ServiceName}")];
+        async Task<List<string>> ReadAsync() => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)];
     }
 
     private async Task<IEnumerable<string>> VpcsAsync(HostedZone zone)

@@ -34,7 +34,7 @@ internal static class Finders
         [AwsTypes.Group] = NameFinder("{name}"),
         ["aws:cloudwatch/dashboard:Dashboard"] = NameFinder("{dashboardName}"),
         [AwsTypes.LogGroup] = NameFinder("{name}"),
-        ["aws:cloudwatch/metricAlarm:MetricAlarm"] = NameFinder("{name}"),
+        [AwsTypes.Alarm] = NameFinder("{name}"),
         ["aws:ec2/route:Route"] = NameFinder("{routeTableId}_{destinationCidrBlock}"),
         [AwsTypes.EcsCluster] = NameFinder("{name}"),
         ["aws:iam/instanceProfile:InstanceProfile"] = NameFinder("{name}"),
@@ -51,7 +51,7 @@ internal static class Finders
         [AwsTypes.PublicAccessBlock] = NameFinder("{bucket}"),
         ["aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration"] = NameFinder("{bucket}"),
         ["aws:s3/bucketVersioning:BucketVersioning"] = NameFinder("{bucket}"),
-        ["aws:sns/topic:Topic"] = NameFinder("arn:aws:sns:{REGION}:{ACCOUNT}:{name}"),
+        [AwsTypes.Topic] = NameFinder("arn:aws:sns:{REGION}:{ACCOUNT}:{name}"),
         ["aws:ssm/document:Document"] = NameFinder("{name}"),
         ["aws:ssm/parameter:Parameter"] = NameFinder("{name}"),
     };

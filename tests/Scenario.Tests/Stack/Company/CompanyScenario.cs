@@ -63,6 +63,13 @@ public abstract class CompanyScenario : LabScenario
     /// <summary>Runs a command with a workflow's role, requires it to succeed, and returns its output.</summary>
     internal async Task<string> RunInWorkflowAsync(string command, string roleName = "deploy")
     {
+        var run = await TryInWorkflowAsync(command, roleName);
+        Assert.True(run.Succeeded, run.Output);
+        return run.Output;
+    }
+
+    internal Task<LabRun> TryInWorkflowAsync(string command, string roleName = "deploy")
+    {
         var role = Lab.Settings.Infra.RoleName(roleName);
         var arn = $"arn:aws:sts::{Lab.Settings.AccountId}:assumed-role/{role}/GitHubActions";
         var session = new Session("ASIADEPLOY", role, arn, "AROADEPLOY:GitHubActions", Lab.Clock.Now.AddHours(6), "its key", "its-token");
@@ -70,8 +77,6 @@ public abstract class CompanyScenario : LabScenario
 
         Lab.BeginScenario(TimeSpan.FromHours(1));
         var keys = new SessionAWSCredentials(session.AccessKeyId, session.Secret, session.Token);
-        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = keys });
-        Assert.True(run.Succeeded, run.Output);
-        return run.Output;
+        return Lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = keys });
     }
 }

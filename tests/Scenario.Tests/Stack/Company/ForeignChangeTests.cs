@@ -120,12 +120,14 @@ public sealed class ForeignChangeTests : CompanyScenario
         await AddForeignServiceAsync();
         Lab.ConfigureRecovery("70mb");
         await RunInWorkflowAsync("Deploy");
+        using var aws = new AwsClients(Lab.Settings, Lab.Clock);
+        await aws.Ecs.DeleteServiceAsync(new() { Cluster = Lab.ClusterName, Service = "agent" });
 
         foreach (var command in (string[])["Destroy --dry-run", "Destroy --confirm no"])
         {
             var lines = (await Lab.RunAsync(command)).Output.Split('\n').Where(line => line.StartsWith("  the "));
             Assert.Equal(
-                ["the ECS service agent", $"the hosted zone's association with {ForeignVpc}", "the DNS name search.quorum-test.internal"],
+                [$"the hosted zone's association with {ForeignVpc}", "the DNS name search.quorum-test.internal"],
                 lines.Select(line => line.Trim()));
         }
     }
