@@ -87,7 +87,11 @@ public sealed class Firewall : Part
         var kibana = AddGroup("kibana", "Kibana");
         AllowEgress("kibana-https", kibana, "AWS services and the image registry through NAT or endpoints");
         AllowBetween("kibana-elasticsearch", kibana, Balancer ?? Slots, HttpPort, "Elasticsearch HTTP from Kibana");
-        AllowBetween("clients-kibana", Clients, kibana, port, "Kibana from the clients of the cluster");
+
+        // The port is plain HTTP. Only a team's own load balancer and a build with direct access need it, and both use the group clients.
+        if (Config.KibanaTargetGroup != "" || Config.KibanaForClients)
+            AllowBetween("clients-kibana", Clients, kibana, port, "Kibana from the clients of the cluster");
+
         if (Bastion is null) return kibana;
 
         AllowBetween("bastion-kibana", Bastion, kibana, port, "Kibana from the bastion");

@@ -1,6 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Provisioning.Pinning;
 using Quorum.Rollout;
 using Quorum.Settings;
 using Quorum.Stack;
@@ -93,7 +92,7 @@ public sealed class ProvisionStage(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         settings = await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.CreateSignedClient, cancellation);
-        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), stack.Log);
+        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, settings.StackConfig(), stack.Log);
         progress.Report(new(settings.Profile, "planning"));
         var plan = await GuardedPlanAsync();
         while (plan.BlockedSteps.Count > 0)
@@ -130,7 +129,7 @@ public sealed class ProvisionStage(
             var previewedPlan = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             for (var round = 0; round < MaxCorrectionRounds && await CorrectStateAsync(stack, previewedPlan, cancellation); round++)
             {
-                preview = new(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), stack.Log);
+                preview = new(stack.Engine, stack.State.Graph, settings.StackConfig(), stack.Log);
                 previewedPlan = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             }
 
@@ -212,7 +211,7 @@ public sealed class ProvisionStage(
         await RequireCompatibleAccountAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var previousSubnets = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
-        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(previousSubnets.PreviewSettings), progress, cancellation);
+        var plan = await PreviewOnlyAsync(stack, previousSubnets.PreviewSettings.StackConfig(), progress, cancellation);
         if (readsAccount) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
 
         var volumesToAdopt = readsAccount ? await VolumesToAdoptAsync(stack, plan, cancellation) : [];

@@ -13,14 +13,17 @@ public sealed class KibanaGraphTests
     public async Task Graph_WithoutKibana_HasNoTraceOfIt() =>
         Assert.DoesNotContain("kibana", await GraphExport.ExportAsync(Configs.Full, "dev"), StringComparison.OrdinalIgnoreCase);
 
-    [Fact]
-    public async Task Graph_WithKibana_BreaksNoPolicyAndLetsOnlyTheClustersGroupsIn()
+    [Theory]
+    [InlineData(false, "sg-bastion-id sg-slots-id")]
+    [InlineData(true, "sg-bastion-id sg-clients-id sg-slots-id")]
+    public async Task Graph_WithKibana_BreaksNoPolicyAndLetsClientsInOnlyForATargetGroup(bool hasTargetGroup, string admitted)
     {
-        var graph = await KibanaConfig.GraphAsync();
+        var targetGroup = hasTargetGroup ? KibanaConfig.Arn("elasticloadbalancing", "targetgroup/tools/0123456789abcdef") : "";
+        var graph = await (KibanaConfig with { KibanaTargetGroup = targetGroup }).GraphAsync();
 
         Assert.Empty(GraphPolicies.Check(graph));
         Assert.Equal(
-            ["sg-bastion-id", "sg-clients-id", "sg-slots-id"],
+            admitted.Split(' '),
             graph.OfType("aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule")
                 .Where(rule => rule.Text("securityGroupId") == "sg-kibana-id")
                 .Select(rule => rule.Text("referencedSecurityGroupId")).Order());

@@ -4,9 +4,9 @@ using Quorum.Clients.Pricing;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Config;
-using Quorum.Provisioning.Pinning;
 using Quorum.Provisioning.Policies;
 using Quorum.Settings;
+using Quorum.Stack;
 using Quorum.Stack.Costs;
 using Quorum.Stack.Graph;
 
@@ -33,7 +33,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         if (settings.Cloud == CloudKind.Local) since ??= AppliedGraph.Read(settings)?.Json;
         var before = since is null ? null : ResourceGraph.Parse(since) with { HasSpareX86Image = hasSpareX86Image };
 
-        var declared = AmiLock.Pinned(settings);
+        var declared = settings.StackConfig();
         var config = declared with { IgnoreTags = new ForeignTags(declared, before).KeysToIgnore() };
         var json = await GraphExport.ExportAsync(config, settings.Profile);
         var graph = ResourceGraph.Parse(json) with { HasSpareX86Image = hasSpareX86Image };

@@ -1,6 +1,5 @@
 using Quorum.Infra;
 using Quorum.Provisioning;
-using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 
 namespace Quorum.Stack.Engines;
@@ -64,7 +63,7 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
         if (File.Exists(_legacyKeptFile)) names.AddRange(File.ReadAllLines(_legacyKeptFile));
         if (names.Count == 0) return [];
 
-        var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile));
+        var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(settings.StackConfig(), settings.Profile));
         return [.. declared.Resources.Where(resource => names.Contains(resource.Name))];
     }
 }
