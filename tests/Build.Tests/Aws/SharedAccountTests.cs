@@ -62,6 +62,7 @@ public sealed partial class SharedAccountTests
             .Replace("YOUR-STATE/OWNER/NAME", "quorum-state/octo-org/octo-repo", StringComparison.Ordinal);
         var parameters = JsonNode.Parse(File.ReadAllText(copy.At(file)))!;
         var pairs = JsonNode.Parse(options)!.AsObject().Select(option => $"{option.Key}={option.Value}");
+        if (profile == "prod") parameters["RepositoryName"] = "quorum-prod/elasticsearch";
         parameters["InfraOptions"] = string.Join(';', pairs) + AwsAccount.Quick;
         copy.Write(file, parameters.ToJsonString());
     }

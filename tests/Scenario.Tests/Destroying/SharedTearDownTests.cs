@@ -35,7 +35,7 @@ public sealed class SharedTearDownTests : LabScenario
         Lab.AddProfile("second", ("ClusterName", Second));
         await Lab.MustAsync("Deploy --profile second");
         var secondClusterResources = await ListResourcesAsync(aws);
-        await Lab.MustAsync($"Deploy --profile {Lab.DefaultProfile}");
+        await DeployIntoTheSameRepositoryAsync(aws);
         var volume = (await aws.Ec2.SlotVolumesAsync(First, default))[0];
         await new ReplacedVolumes(() => aws.Ec2, Lab.Settings).MarkAsync(volume.VolumeId, volume.Tags.Value("quorum:slot")!, default);
         await Lab.MustAsync("ProvisionInfra");
@@ -50,6 +50,17 @@ public sealed class SharedTearDownTests : LabScenario
 
         Assert.Empty(await ListResourcesAsync(aws));
         Assert.Equal([OtherRegionBackup], _backups);
+    }
+
+    /// <summary>Only releases before 2.0.0 start a cluster in another's repository, so its keep- tag is absent meanwhile.</summary>
+    private async Task DeployIntoTheSameRepositoryAsync(AwsClients aws)
+    {
+        var keepTag = (await ListResourcesAsync(aws)).Single(name => name.StartsWith("keep-", StringComparison.Ordinal));
+        var repository = Lab.Settings.RepositoryName;
+        await aws.Ecr.BatchDeleteImageAsync(new() { RepositoryName = repository, ImageIds = [new() { ImageTag = keepTag }] });
+        await Lab.MustAsync($"Deploy --profile {Lab.DefaultProfile}");
+        await Lab.MustAsync("PushToEcr --profile second");
+        await Lab.MustAsync($"Status --profile {Lab.DefaultProfile}");
     }
 
     private static string BackupOf(string cluster) => $"s3://{BackedUpCluster.Bucket}/{cluster}/000000000000-eu-central-1-uuid/index-0";

@@ -56,7 +56,7 @@ internal static partial class Template
     ];
 
     /// <summary>
-    /// Recommended infrastructure options for new clusters. A cluster from an earlier release keeps its nightly snapshots.
+    /// The infrastructure options of new clusters. They replace those of this repository's profiles, which may name an account.
     /// </summary>
     private static readonly (string Profile, string Key, string Value)[] OptionsForNewClusters =
     [

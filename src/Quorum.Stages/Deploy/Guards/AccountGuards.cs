@@ -2,6 +2,7 @@ using Quorum.Cluster;
 using Quorum.Infra;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
 using Quorum.Stack;
 using Quorum.Stack.Company;
 using Quorum.Stack.Graph;
@@ -9,10 +10,14 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Prevents a deployment to the wrong account or to another cluster's stack.</summary>
+/// <summary>Prevents a deployment to the wrong account, or to another cluster's stack or repository.</summary>
 internal static class AccountGuards
 {
-    public static Task RequireAccountAsync(GuardedRun run) => run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+    public static async Task RequireAccountAsync(GuardedRun run)
+    {
+        await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+        if (run.Settings.Cloud == CloudKind.Aws && run.Stage != GuardPoint.Build) await SharedRepository.RequireOwnAsync(run);
+    }
 
     /// <summary>
     /// Checks that the Pulumi stack belongs to this cluster. This runs before the image is pushed, because the push already changes the
