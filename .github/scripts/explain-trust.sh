@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs when the AWS role could not be assumed. Asks AWS once more and shows its own answer first. Where that is only "Not authorized", it also says which subject the token has, and
+# Runs when the AWS role could not be assumed. Asks AWS once more and shows its own answer first. Where that is only "Not authorized", it also says which subject and ref the token has, and
 # what the role's trust must name. Prints claims of the token, never the token, and never what AWS gives.
 # ROLE_ARN, ROLE_SECONDS (3600 when not given), AWS_REGION; the runner's ACTIONS_ID_TOKEN_REQUEST_URL and ACTIONS_ID_TOKEN_REQUEST_TOKEN.
 set -euo pipefail
@@ -44,4 +44,15 @@ case $subject in
   *@*) form='the immutable form' ;;
   *) form='the old form, by names only' ;;
 esac
-say "AWS refuses $ROLE_ARN" "AWS says: $message. The role's trust policy does not allow this job. The job's subject is '$subject' ($form). The trust policy must list the exact subject under token.actions.githubusercontent.com:sub: 'repo:$ids:$rest' (immutable; repositories created, renamed or moved since July 2026) or 'repo:$name:$rest' (old). To add both subjects and the repository id to the trust policy, set gitHubRepository=$ids in InfraOptions and apply it once with your own AWS credentials."
+
+# AWS does not say which condition failed, and the job cannot read the trust policy. So name the ref first, which is the likelier cause.
+ref=$(jq -r .ref <<<"$claims")
+branch=''
+if [[ $ROLE_ARN == *-deploy ]]; then
+  branch="The deploy role trusts only the branch in the option gitHubBranch (main by default), and this job runs on '$ref'. "
+  case $ref in
+    refs/heads/*) branch+="If that is another branch, run the workflow on the trusted one. To trust this branch instead, set gitHubBranch=${ref#refs/heads/} in InfraOptions and apply it once with your own AWS credentials. " ;;
+    *) say "AWS refuses $ROLE_ARN" "AWS says: $message. ${branch}A tag or a pull request never gets that role: run the workflow on the trusted branch." ;;
+  esac
+fi
+say "AWS refuses $ROLE_ARN" "AWS says: $message. The role's trust policy does not allow this job. ${branch}The job's subject is '$subject' ($form). The trust policy must list the exact subject under token.actions.githubusercontent.com:sub: 'repo:$ids:$rest' (immutable; repositories created, renamed or moved since July 2026) or 'repo:$name:$rest' (old). To add both subjects and the repository id to the trust policy, set gitHubRepository=$ids in InfraOptions and apply it once with your own AWS credentials."

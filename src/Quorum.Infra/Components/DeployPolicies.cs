@@ -35,6 +35,9 @@ internal static class DeployPolicies
         return Document(
         [
             .. ReadPermissions(config),
+            // The nightly role, which needs no reviewer, must not read the logs: slow logs and errors quote documents.
+            Allow("StreamsAreNamedByTask", "logs:FilterLogEvents GetLogEvents DescribeLogStreams",
+                [config.Arn("logs", $"log-group:{config.LogGroup}:*")]),
             Allow("WritesReachThePrivateClusterByRunCommand", "ssm:SendCommand",
                 [$"arn:aws:ssm:{config.Region}::document/AWS-RunShellScript"]),
             Allow("PushesChecksAndProtectsImages", EcrPushActions, [RepositoryArn(config)]),
@@ -184,8 +187,6 @@ internal static class DeployPolicies
         // ListServices and ListTasks have no resource ARN when they list an entire cluster, so a condition restricts them instead.
         Allow("ListsOfThisClusterByCondition", "ecs:ListServices ListTasks", ["*"],
             ("ArnEquals", "ecs:cluster", [ClusterArn(config)])),
-        Allow("StreamsAreNamedByTask", "logs:FilterLogEvents GetLogEvents DescribeLogStreams",
-            [config.Arn("logs", $"log-group:{config.LogGroup}:*")]),
         Allow("AsksThePrivateClusterAsItsSmokeUser", "ssm:SendCommand", [SmokeDocument.Arn(config)]),
         Allow("TunnelsToThisClusterOnly", "ssm:StartSession", [TunnelDocument.Arn(config)]),
         Allow("TheBastionByItsTag", "ssm:SendCommand StartSession", [config.Arn("ec2", "instance/*")], NoShellCondition,

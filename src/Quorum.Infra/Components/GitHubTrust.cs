@@ -6,8 +6,8 @@ using Quorum.Infra.Kibana;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Lets GitHub workflows use AWS without stored keys. Only one GitHub environment of one repository may assume the deploy role. The nightly
-/// smoke test uses a separate, read-only IAM role.
+/// Lets GitHub workflows use AWS without stored keys. Only a job in one GitHub environment, on one branch of one repository, may assume the
+/// deploy role. The nightly smoke test uses a separate, read-only IAM role.
 /// </summary>
 /// <remarks>
 /// The trust policy accepts both forms of GitHub's subject claim: the immutable form with owner and repository IDs, and the name-only form
@@ -53,6 +53,8 @@ public sealed class GitHubTrust : Part
 
     public Role NightlyRole { get; }
 
+    private string BranchRef => $"refs/heads/{Config.GitHubBranch}";
+
     internal void GrantKibanaDeploy(Role role, Network network)
     {
         var subnetIds = network.PrivateSubnets.Select(subnet => subnet.Id);
@@ -71,7 +73,10 @@ public sealed class GitHubTrust : Part
     private Role AddDeployRole(Output<string> providerArn, Access access, StatePermissions state, Output<MadeArns> made)
     {
         string[] subjects = [$"environment:{Config.GitHubEnvironment}"];
-        var role = AddRole("deploy", providerArn, subjects, "GitHub's deploy workflow", DeploySessionSeconds);
+
+        // The subject does not show the branch, and a workflow on any branch can name the environment.
+        var trust = providerArn.Apply(arn => TrustPolicy(arn, subjects, ("StringEquals", $"{Issuer}:ref", [BranchRef])));
+        var role = AddRole("deploy", trust, "GitHub's deploy workflow", DeploySessionSeconds);
 
         var pipelinePermissions = Output.Tuple(access.ExecutionRole.Arn, access.TaskRole.Arn)
             .Apply(roles => DeployPolicies.Deploy(Config, roles.Item1, roles.Item2));
@@ -92,21 +97,20 @@ public sealed class GitHubTrust : Part
         List<string> subjects =
         [
             $"environment:{NightlyEnvironment}",
-            $"ref:refs/heads/{Config.GitHubBranch}",
+            $"ref:{BranchRef}",
             // Also let jobs in the deployment environment assume this read-only role. The weekly check for updates (refresh.yml) runs in
-            // that environment and uses the role. This is safe, because those jobs can already assume the more powerful deploy role.
+            // that environment and uses the role.
             $"environment:{Config.GitHubEnvironment}",
         ];
         if (Config.GitHubPlans) subjects.Add($"environment:{PlanEnvironment}");
 
         const string description = "GitHub's nightly smoke test: changes nothing";
-        var role = AddRole("nightly", providerArn, subjects, description, DefaultSessionSeconds);
+        var role = AddRole("nightly", providerArn.Apply(arn => TrustPolicy(arn, subjects)), description, DefaultSessionSeconds);
         AddPolicy("nightly", role, made.Apply(arns => DeployPolicies.Nightly(Config, state, arns)));
         return role;
     }
 
-    private Role AddRole(
-        string name, Output<string> providerArn, IReadOnlyList<string> subjects, string description, int sessionSeconds)
+    private Role AddRole(string name, Output<string> trust, string description, int sessionSeconds)
     {
         var args = new RoleArgs
         {
@@ -114,7 +118,7 @@ public sealed class GitHubTrust : Part
             Path = IamPath,
             Description = description,
             MaxSessionDuration = sessionSeconds,
-            AssumeRolePolicy = providerArn.Apply(arn => TrustPolicy(arn, subjects)),
+            AssumeRolePolicy = trust,
             Tags = Tags($"role-{name}"),
         };
 
@@ -125,13 +129,16 @@ public sealed class GitHubTrust : Part
         return new($"role-{name}", args, Child);
     }
 
-    private string TrustPolicy(string providerArn, IReadOnlyList<string> subjects)
+    private string TrustPolicy(string providerArn, IReadOnlyList<string> subjects, params (string, string, string[])[] moreConditions)
     {
         var repositoryId = Config.GitHubRepository.Split('@')[^1];
         var assume = Policy.Allow(null, "sts:AssumeRoleWithWebIdentity", [],
+        [
             ("StringEquals", $"{Issuer}:aud", ["sts.amazonaws.com"]),
             ("StringEquals", $"{Issuer}:repository_id", [repositoryId]),
-            ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(WithAndWithoutIds)]));
+            ("StringEquals", $"{Issuer}:sub", [.. subjects.SelectMany(WithAndWithoutIds)]),
+            .. moreConditions,
+        ]);
         return Policy.Document(assume with { Principal = ("Federated", providerArn) });
     }
 

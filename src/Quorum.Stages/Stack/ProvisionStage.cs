@@ -328,6 +328,7 @@ public sealed class ProvisionStage(
         plan = plan with { Warnings = [.. plan.Warnings, .. losses] };
         SupersededVolumes.Require(plan, stack.State.Graph, settings);
         if (check is not null) await check(plan.Steps, cancellation);
+        TrustedBranch.Require(plan, stack.State.Graph, settings);
         UpdateGuards.Require(plan, stack.State.Graph, settings);
         if (VolumeFinder is null || !stack.State.Exists || !settings.Provision.Refresh) return plan;
 

@@ -35,6 +35,24 @@ public sealed class TrustScriptTests
     }
 
     [Theory]
+    [InlineData("refs/heads/master", "set gitHubBranch=master")]
+    [InlineData("refs/tags/v1", "A tag or a pull request never gets")]
+    [InlineData("refs/pull/7/merge", "A tag or a pull request never gets")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Ref_OfAJobThatAsksForTheDeployRole_IsNamed(string gitRef, string advice)
+    {
+        using var folder = new TemporaryFolder();
+        const string subject = "repo:octo/quorum:environment:production";
+
+        var (deploy, _, _) = await RunAsync(folder, subject, Role, NotAuthorized, gitRef);
+        var (nightly, _, _) = await RunAsync(folder, subject, Role.Replace("deploy", "nightly"), NotAuthorized, gitRef);
+
+        Assert.Contains($"this job runs on '{gitRef}'", deploy.Output, StringComparison.Ordinal);
+        Assert.Contains(advice, deploy.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain(gitRef, nightly.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("The requested DurationSeconds exceeds the MaxSessionDuration set for this role.", "asks for 21600 seconds")]
     [InlineData(
         "No OpenIDConnect provider found in your account for https://token.actions.githubusercontent.com", "needs an OIDC provider")]
@@ -82,11 +100,20 @@ public sealed class TrustScriptTests
     }
 
     private static async Task<(ProcessResult Run, string? Asked, string Token)> RunAsync(
-        TemporaryFolder folder, string subject, string role, string message)
+        TemporaryFolder folder, string subject, string role, string message, string gitRef = "refs/heads/main")
     {
         Skip();
-        var claims = JsonSerializer.Serialize(
-            new { sub = subject, aud = "sts.amazonaws.com", repository = "octo/quorum", repository_owner = "octo", repository_owner_id = "11", repository_id = "22", note = "ÿþ?>" });
+        var claims = JsonSerializer.Serialize(new
+        {
+            sub = subject,
+            @ref = gitRef,
+            aud = "sts.amazonaws.com",
+            repository = "octo/quorum",
+            repository_owner = "octo",
+            repository_owner_id = "11",
+            repository_id = "22",
+            note = "ÿþ?>",
+        });
         var token = $"e30.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(claims))}.c2lnbmF0dXJl";
         string? asked = null;
         await using var service = new LoopbackServer(async context =>

@@ -115,7 +115,7 @@ public sealed class DeployRightsTests
     [Fact]
     public async Task NightlyRole_EveryAction_OnlyReadsOrRunsTheRead() => Assert.Equal(
         [
-            "ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "kms:Decrypt", "logs:FilterLogEvents", "ssm:ResumeSession",
+            "ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "kms:Decrypt", "ssm:ResumeSession",
             "ssm:SendCommand", "ssm:StartSession", "ssm:TerminateSession", "ssmmessages:OpenDataChannel",
         ],
         (await Full).Actions("nightly").Where(action => !Reads(action)));

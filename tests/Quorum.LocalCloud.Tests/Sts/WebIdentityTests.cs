@@ -29,6 +29,11 @@ public sealed partial class WebIdentityTests(WebIdentityTests.Account account) :
     [InlineData(Deploy, "production", "", "", 43201, "ValidationError: ")]
     [InlineData(Deploy, "staging", "", "", 3600, "AccessDenied: Not authorized to perform sts:AssumeRoleWithWebIdentity")]
     [InlineData(Deploy, "production", "sub", "repo:octo-org/octo-repo:ref:refs/heads/main", 3600, "AccessDenied: ")]
+    // A job on another branch, on a tag or for a pull request names the environment, so its subject is the trusted one.
+    [InlineData(Deploy, "production", "ref", "refs/heads/feature", 3600, "AccessDenied: ")]
+    [InlineData(Deploy, "production", "ref", "refs/heads/main-2", 3600, "AccessDenied: ")]
+    [InlineData(Deploy, "production", "ref", "refs/tags/main", 3600, "AccessDenied: ")]
+    [InlineData(Deploy, "production", "ref", "refs/pull/7/merge", 3600, "AccessDenied: ")]
     // Somebody else has taken over a name that was given up.
     [InlineData(Deploy, "production", "repository_id", "9999", 3600, "AccessDenied: ")]
     [InlineData("none", "production", "", "", 3600, "AccessDenied: ")]
