@@ -53,10 +53,8 @@ internal static class ClusterSettings
     {
         // A wildcard key with a null value resets several settings at once.
         if (key.EndsWith('*') && value is null) return;
-        var isSupported = Defaults.ContainsKey(key) || IsOneOf(SimulatedWithoutDefault, key) || IsOneOf(StoredWithoutEffect, key);
         var known = KnownSettings.For(call.Node.Version.Major, call.Node.Version.Minor);
-        if (!isSupported && !NodeSettings.Knows(call.Node.Version, key))
-            throw RestError.Argument($"{scope} setting [{key}], not recognized");
+        if (!IsKnown(call, key)) throw RestError.Argument($"{scope} setting [{key}], not recognized");
         if (known.Contains(key) && !known.MatchesOnlyModulePattern(key) && !Vocabulary.DynamicSettings.Contains(key))
             throw RestError.Argument($"{scope} setting [{key}], not dynamically updateable");
         if (IsOneOf(["cluster.max_*", "search.max_buckets", "search.max_open_scroll_context"], key) && !uint.TryParse(value ?? "0", out _))
@@ -70,8 +68,13 @@ internal static class ClusterSettings
         if (value is not null && valueFormat?.ExpectedIfInvalid(value) is not null)
             throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
         var isAbsolute = key.Contains(".disk.watermark.") && value?.EndsWith('%') == false && !double.TryParse(value, out _);
-        if (value is not null && (!isSupported || isAbsolute)) call.StoresOnly($"the setting {key}");
+        if (value is not null && (!IsSupported(key) || isAbsolute)) call.StoresOnly($"the setting {key}");
     }
+
+    public static bool IsKnown(RestCall call, string key) => IsSupported(key) || NodeSettings.Knows(call.Node.Version, key);
+
+    private static bool IsSupported(string key) =>
+        Defaults.ContainsKey(key) || IsOneOf(SimulatedWithoutDefault, key) || IsOneOf(StoredWithoutEffect, key);
 
     private static bool IsOneOf(string[] patterns, string key) =>
         Array.Exists(patterns, pattern => FileSystemName.MatchesSimpleExpression(pattern, key, ignoreCase: false));

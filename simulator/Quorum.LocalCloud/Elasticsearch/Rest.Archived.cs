@@ -2,8 +2,8 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Archived index settings. A restore adds the prefix "archived." to settings that the nodes do not recognize. The index then rejects every
-// settings update that does not remove the archived settings.
+// Archived settings. A restore adds the prefix "archived." to settings that the nodes do not recognize. The index then rejects every
+// settings update that does not remove the archived settings. The same holds for cluster settings, but the next update archives those.
 public sealed partial class Rest
 {
     private const string ArchivedPrefix = "archived.";
@@ -14,6 +14,22 @@ public sealed partial class Rest
     {
         var keepsName = IsArchived(key) || FixedSettings.Contains(key) || key == ProvidedName || !IsUnknownSetting(call, key);
         return keepsName ? key : ArchivedPrefix + key;
+    }
+
+    private static Dictionary<string, string?> WithUnknownArchived(RestCall call, ClusterState state, Dictionary<string, string?> changes)
+    {
+        var removals = changes.Keys.Where(key => changes[key] is null).ToList();
+        var all = new Dictionary<string, string?>(changes);
+        foreach (var (key, value) in state.Persistent.Where(setting => !Matches(removals, setting.Key)))
+        {
+            if (IsArchived(key)) throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
+            if (ClusterSettings.IsKnown(call, key)) continue;
+
+            all[key] = null;
+            all[ArchivedPrefix + key] = value;
+        }
+
+        return all;
     }
 
     /// <summary>Extracts the entries that delete archived settings from a settings update.</summary>

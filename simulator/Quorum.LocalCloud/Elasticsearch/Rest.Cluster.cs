@@ -98,7 +98,7 @@ public sealed partial class Rest
         foreach (var (key, value) in persistent) ClusterSettings.Check(call, "persistent", key, value);
         return UpdateAsync(
             call,
-            _ => model.PutSettings(call.Node, persistent, transient),
+            state => model.PutSettings(call.Node, WithUnknownArchived(call, state, persistent), transient),
             _ => new { acknowledged = true, persistent = Set(persistent), transient = Set(transient) });
 
         JsonObject Set(Dictionary<string, string?> changes) =>

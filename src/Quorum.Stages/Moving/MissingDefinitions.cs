@@ -24,6 +24,9 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     /// <summary>The indices whose synonym set is missing. Such an index would start, but silently return fewer results.</summary>
     public List<Obstacle> Obstacles { get; } = [];
 
+    /// <summary>The indices whose ingest pipeline is missing. Such an index would reject every write after the last round.</summary>
+    public List<Obstacle> LastRoundObstacles { get; } = [];
+
     /// <summary>
     /// Writes a file for each of the old cluster's scripts and synonym sets that is missing or different on this cluster.
     /// </summary>
@@ -52,12 +55,11 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         {
             var id = dependents.Key;
             var what = $"this cluster lacks the {id}";
+            var obstacles = dependents.Distinct().Select(index => new Obstacle(index, what, $"{FixFor(id)}, then run {Advice.Deploy}"));
             if (id.Kind == Kind.Synonyms)
-                Obstacles.AddRange(dependents.Select(index => new Obstacle(index, what, $"{FixFor(id)}, then run {Advice.Deploy}")));
-            else if (id.Kind == Kind.Ilm)
-                Warnings.Add(
-                    $"{what} used by {RestoreSelection.Listed(dependents)}; {FixFor(id)}. "
-                        + $"{IndexDependencies.NewPolicyWarning(dependents)}");
+                Obstacles.AddRange(obstacles);
+            else if (id.Kind == Kind.Pipeline)
+                LastRoundObstacles.AddRange(obstacles);
             else
                 Warnings.Add($"{what} used by {RestoreSelection.Listed(dependents)}; {FixFor(id)}");
         }

@@ -36,7 +36,7 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
             .Where(obstacle => !plan.Request.ExcludesAlias(obstacle.Index));
         return new([.. obstacles, .. definitions.Obstacles])
         {
-            LastRoundProblems = [.. new LastRoundObstacles(plan, old).Find(), .. aliasFilterObstacles],
+            LastRoundProblems = [.. new LastRoundObstacles(plan, old).Find(), .. aliasFilterObstacles, .. definitions.LastRoundObstacles],
             Limitations = [.. PlanText.Limitations(plan, old, unknownSettings), .. definitions.Warnings],
             UnknownSettings = unknownSettings,
         };

@@ -57,9 +57,15 @@ internal sealed record MoveInCommand(
             if (!MoveLast) return outcome;
 
             var sourceIndices = finishedRound?.SourceIndices ?? [];
-            var check = new ResultCheck(client, run.Cancellation) { MayBeReadOnly = true, SourceIndices = sourceIndices };
+            var check = new ResultCheck(client, run.Cancellation)
+            {
+                MayBeReadOnly = true,
+                IsLikeItsOriginal = _ => MoveOldCluster is not null,
+                SourceIndices = sourceIndices,
+            };
             var moved = lifecycles.Released.Where(Request.Selects).Union(finishedRound?.FinishedIndices ?? []);
-            return outcome.Warn(await check.RunAsync([.. moved]));
+            var problems = await check.RunAsync([.. moved]);
+            return ResultCheck.Conclude(run, outcome, problems, (message, remedy) => new MoveRefusedException(message, remedy));
         }
         catch (MoveRefusedException refusal) when (RestoredLifecycles.MayResumeIlmAfter(run, refusal))
         {

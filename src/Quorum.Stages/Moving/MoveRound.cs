@@ -70,7 +70,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var diffs = await ReadDiffsAsync(plan);
         var resyncedIndices = await Sync.SyncSettingsAsync(diffs, findings.UnknownSettings);
         var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
-        await WarnOfCopiesAsync(plan, copies, findings);
+        await CheckCopiesAsync(plan, copies, findings);
 
         var outcome = request.IsFinalRound
             ? await FinishMoveAsync(plan, copies, origins, diffs)
@@ -136,8 +136,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         return [.. plan.Indices.Select(currentPlan.DiffOf).OfType<DefinitionDiff>()];
     }
 
-    /// <summary>Warns of problems that become visible only after the restore.</summary>
-    private async Task WarnOfCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
+    /// <summary>Reports the problems that become visible only after the restore.</summary>
+    private async Task CheckCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
     {
         var archived = MovedIndices.RemovedArchivedSettings.Where(name =>
             !findings.UnknownSettings.Any(unknown => name.EndsWith(unknown, StringComparison.Ordinal)));
@@ -153,7 +153,10 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var definitions = new MissingDefinitions(client, run.Context.Artifacts, run.Cancellation);
         await definitions.CheckAsync(copies);
         definitions.Warnings.ForEach(Warn);
-        foreach (var obstacle in definitions.Obstacles) Warn($"{obstacle.What} used by {obstacle.Index}; {obstacle.Remedy}");
+        List<Obstacle> obstacles = [.. definitions.Obstacles, .. definitions.LastRoundObstacles];
+        if (request.IsFinalRound)
+            await RequireNoObstaclesAsync(plan, obstacles, "The move is not complete, so the copies still refuse writes:");
+        foreach (var obstacle in obstacles) Warn($"{obstacle.What} used by {obstacle.Index}; {obstacle.Remedy}");
     }
 
     private async Task<StageOutcome> FinishRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> resyncedIndices)

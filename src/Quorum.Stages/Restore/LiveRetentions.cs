@@ -13,7 +13,7 @@ namespace Quorum.Restore;
 
 /// <summary>
 /// Protects the live indices from the older lifecycle policies of a restored global state. ILM is stopped before the restore, and may start
-/// again only if the final policies delete nothing that the former ones kept.
+/// again only if the final policies delete no live index sooner than the former ones.
 /// </summary>
 internal sealed class LiveRetentions(RestoreSession session)
 {
@@ -30,24 +30,26 @@ internal sealed class LiveRetentions(RestoreSession session)
 
     public static IEnumerable<string> PlanLines(RestoreSite target)
     {
-        yield return "  note    ILM is stopped until cluster/ is applied, and stays stopped if a restored policy would delete a live index";
+        yield return "  note    ILM is stopped until cluster/ is applied, and stays stopped if a live index would be deleted sooner";
+        yield return "  note    transforms return to their saved state, so check which of them run afterwards";
         if (target.Oldest is { Major: < 8 } or { Major: 8, Minor: < 7 })
             yield return $"  warning Elasticsearch {target.Oldest} also restores whether ILM runs. Until Quorum has stopped it again, "
                 + "an older retention can delete live indices; first check that no retention was raised since the snapshot";
     }
 
+    /// <summary>Returns false if no unfinished restore of the global state can still be keeping ILM stopped.</summary>
+    public async Task<bool> MayBeHeldAsync() =>
+        await Client.IlmModeAsync(Cancellation) != LifecycleHold.Running
+        && !(await Hold.FormerModeAsync()).StartsWith(LifecycleHold.KeptStoppedPrefix, StringComparison.Ordinal);
+
     /// <summary>Adds the live retentions to a new record, and notes whether ILM must be started afterwards.</summary>
-    /// <param name="unfinished">An unfinished restore of the global state. The live policies may already come from its snapshot.</param>
-    public async Task<RestoreRecord> AddToAsync(RestoreRecord record, RestoreRecord? unfinished)
+    /// <param name="earlier">An unfinished restore of the global state. The live policies may already come from its snapshot.</param>
+    public async Task<RestoreRecord> AddToAsync(RestoreRecord record, RestoreRecord? earlier)
     {
         if (await Client.IlmModeAsync(Cancellation) is not { } mode) return record;
 
-        var formerMode = FormerModeOf(record);
-        var isRunning = mode == LifecycleHold.Running;
-        var isKeptStopped = formerMode.StartsWith(LifecycleHold.KeptStoppedPrefix, StringComparison.Ordinal);
-        var earlier = isRunning || isKeptStopped ? null : unfinished;
-        var wasRunning = isRunning
-            || formerMode is LifecycleHold.Running or LifecycleHold.RestoringState
+        var wasRunning = mode == LifecycleHold.Running
+            || FormerModeOf(record) is LifecycleHold.Running or LifecycleHold.RestoringState
             || FormerModeOf(earlier) == LifecycleHold.RestoringState;
 
         var placement = record.Placement.ToDictionary();
@@ -70,34 +72,31 @@ internal sealed class LiveRetentions(RestoreSession session)
     /// Compares the final policies with the recorded retentions. If nothing is in danger, it lets <see cref="RestoredLifecycles"/> start
     /// ILM.
     /// </summary>
-    /// <returns>A warning of the shortened retentions, and an error if one of them would delete a live index now.</returns>
-    public async Task<List<Problem>> CheckAsync(RestoreRecord? record)
+    /// <param name="restored">The indices that this restore has brought.</param>
+    /// <returns>An error if an index that existed before the restore would be deleted sooner.</returns>
+    public async Task<List<Problem>> CheckAsync(RestoreRecord? record, IEnumerable<string> restored)
     {
         if (record?.Retentions is null) return [];
 
         var former = record.Retentions.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToLookup(entry => entry[..HashLength]);
-        var shortened = (await ReadLiveIndicesAsync()).FindAll(IsShortened);
-        var endangered = shortened.FindAll(index => index.WouldExpireUnder(RetentionOf(index)) && !index.WouldExpireUnder(FormerOf(index)));
-
-        var problems = new List<Problem>();
-        if (shortened.Select(Describe).Except(endangered.Select(Describe)).ToList() is [_, ..] others)
-            problems.Add(Problem.Warning(
-                $"the restored ILM policies will delete live indices sooner than before: {Words.List(others)}",
-                $"to keep the former retention, declare the policy in cluster/ilm, then run {Advice.Deploy}"));
-
-        if (endangered is [])
+        var restoredNames = restored.Select(IndexNameVariants.OriginalName).ToHashSet();
+        var shortened = (await ReadLiveIndicesAsync()).FindAll(index => ExistedBefore(index) && IsShortened(index));
+        if (shortened is [])
         {
             if (await Hold.FormerModeAsync() == LifecycleHold.RestoringState) await Hold.SaveFormerModeAsync(LifecycleHold.Running);
-            return problems;
+            return [];
         }
 
-        foreach (var policy in endangered.GroupBy(Describe, index => index.Name))
-            session.Run.Output.Say($"The ILM policy {policy.Key}, so it would now delete {RestoreSelection.Listed(policy)}");
+        foreach (var policy in shortened.GroupBy(Describe, index => index.Name))
+            session.Run.Output.Say($"The ILM policy {policy.Key}, and manages {RestoreSelection.Listed(policy)}");
 
-        var policies = RestoreSelection.Listed(endangered.Select(Describe));
+        var policies = RestoreSelection.Listed(shortened.Select(Describe));
         await Hold.SaveFormerModeAsync(LifecycleHold.KeptStoppedPrefix + policies);
         await StopAsync();
-        return [LifecycleWarnings.KeptStopped(policies), .. problems];
+        return [LifecycleWarnings.KeptStopped(policies)];
+
+        bool ExistedBefore(HeldIndex index) =>
+            record.ExistedBefore(index.Index) && !restoredNames.Contains(IndexNameVariants.OriginalName(index.Name));
 
         string? FormerOf(HeldIndex index) => former[HashOf(index)].FirstOrDefault()?[HashLength..];
 

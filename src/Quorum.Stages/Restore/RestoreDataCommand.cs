@@ -1,10 +1,8 @@
 using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster;
-using Quorum.Declarations;
 using Quorum.Declarations.Deploying;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.History;
 using Quorum.Input.Settings;
 using Quorum.Kibana;
 using Quorum.Moving;
@@ -81,8 +79,6 @@ internal sealed record RestoreDataCommand(
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var declarations = ReplacesState && MissingFilesProblem(run) is null ? new ClusterDeclarations(run.Context) : null;
-
         try
         {
             return await WithPlanAsync(run, cluster, isRealRun: true, RunIfConfirmedAsync);
@@ -106,7 +102,7 @@ internal sealed record RestoreDataCommand(
             var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>
             {
                 var restored = await RestoreAsync(session, inPlace, plans);
-                return ReplacesState ? await ReapplyAsync(run, cluster, declarations, restored) : restored;
+                return ReplacesState ? await ReapplyAsync(session, restored) : restored;
             });
 
             return await FinishAsync(session, inPlace, plans, outcome);
@@ -121,25 +117,21 @@ internal sealed record RestoreDataCommand(
     private async Task<StageOutcome> FinishAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans, StageOutcome outcome)
     {
         var (run, problems) = (session.Run, session.Problems);
-        problems.AddRange(await new LiveRetentions(session).CheckAsync(session.Record));
+        problems.AddRange(await new LiveRetentions(session).CheckAsync(session.Record, plans?.Expected ?? []));
         outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).ResumePoliciesAsync());
 
         var check = new ResultCheck(session.Client, run.Cancellation)
         {
             AreCopies = Request.Prefix != "",
+            IsLikeItsOriginal = inPlace.Repaired.Contains,
             DescribeMissing = missing => plans?.DescribeMissing(missing) ?? [],
         };
         problems.AddRange([.. await check.RunAsync([.. inPlace.Repaired, .. plans?.Expected ?? []]), .. plans?.Gaps ?? []]);
-        if (plans is not null)
-            problems.AddRange(await new IndexDependencies(session.Client, run.Cancellation).WarningsAsync(plans.Expected.ToHashSet()));
+        if (plans is not null) problems.AddRange(await new NeededDefinitions(session).CheckAsync(plans));
         await session.ClearRecordAsync();
 
-        outcome = outcome.Warn(problems.DistinctBy(problem => problem.What).Where(problem => problem.IsWarning));
-        var error = Problem.ToException([inPlace.DescribeUnrepaired(), plans?.DescribeUnavailable(session.Repository), .. problems]);
-        if (error is null) return outcome;
-
-        foreach (var warning in outcome.Facts.Where(fact => fact.Key == StageOutcome.Warning)) run.Progress.Warn(warning.Value);
-        throw new StageException(error.Message, error.Remedy.Then(outcome.Remedy));
+        Problem?[] all = [inPlace.DescribeUnrepaired(), plans?.DescribeUnavailable(session.Repository), .. problems];
+        return ResultCheck.Conclude(run, outcome, all, (message, remedy) => new StageException(message, remedy));
     }
 
     /// <summary>
@@ -165,41 +157,12 @@ internal sealed record RestoreDataCommand(
     private static async Task<ElasticsearchClient> AdminClientAsync(CommandRun run) =>
         await (await run.ClusterAsync()).ClientAsync(ClusterUse.Admin, run.Cancellation);
 
-    private static Problem? MissingFilesProblem(CommandRun run) =>
-        CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.Definitions);
-
-    /// <summary>
-    /// Applies the definitions in <c>cluster/</c>. An outdated checkout is not applied, because it could remove users that a colleague has
-    /// added. The restore then prints a warning instead of failing, as it does if the folder is incomplete.
-    /// </summary>
-    private static async Task<StageOutcome> ApplyClusterFolderAsync(
-        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations? declarations, StageOutcome outcome)
-    {
-        if (declarations is null)
-        {
-            var missing = MissingFilesProblem(run)!;
-            return outcome.Warn($"cluster/ was not applied, because {missing.What}", missing.Remedy.Then($"then {Advice.Deploy}"));
-        }
-
-        try
-        {
-            var guard = new RemovalGuard(run.Context, confirm: null) { RerunCommand = Advice.Deploy };
-            await guard.RequireForDefinitionsAsync(cluster, run.Cancellation);
-        }
-        catch (StageException failure)
-        {
-            return outcome.Warn(failure.Message, failure.Remedy);
-        }
-
-        return await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
-    }
-
-    private static async Task<StageOutcome> ReapplyAsync(
-        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations? declarations, StageOutcome outcome)
+    private static async Task<StageOutcome> ReapplyAsync(RestoreSession session, StageOutcome outcome)
     {
         // The restored state may lack Quorum's users, the definitions from cluster/, and Kibana's service token.
+        var (run, cluster) = (session.Run, session.Cluster);
         outcome = await new QuorumUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
-        outcome = await ApplyClusterFolderAsync(run, cluster, declarations, outcome);
+        outcome = await new FolderAfterRestore(session).ApplyAsync(outcome);
         if (cluster.Kibana is { } kibana) await kibana.RedeployAsync(run.Progress, run.Cancellation);
         return await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
     }
@@ -246,6 +209,8 @@ internal sealed record RestoreDataCommand(
             var remainingRequest = inPlace.RemainingRequest;
             var plans = remainingRequest is null ? null : await new RestorePlanner(session).PlanAsync(remainingRequest, target);
             foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
+            if (ReplacesState && FolderAfterRestore.FindRefusal(run) is { } skipped)
+                run.Output.Say($"  skip    cluster/, and fail at the end, because {skipped.What}");
             return await action(session, inPlace, plans);
         }
         catch (Exception e) when (e.IsRemoteFailure && e is not StageException)

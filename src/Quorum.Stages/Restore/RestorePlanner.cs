@@ -41,7 +41,10 @@ internal sealed class RestorePlanner(RestoreSession session)
         return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis)) { Replaced = replaced, Gaps = gaps };
     }
 
-    /// <summary>Returns a warning for each snapshot that lacks requested indices of the snapshot before it.</summary>
+    /// <summary>
+    /// Returns a problem for each snapshot that lacks requested indices of the snapshot before it. It is only a warning if the user has
+    /// named the snapshot.
+    /// </summary>
     private async Task<List<Problem>> FindGapsAsync(RestoreRequest request, List<RestorePlan> plans, SnapshotCatalogue catalogue)
     {
         var gaps = new List<Problem>();
@@ -63,7 +66,8 @@ internal sealed class RestorePlanner(RestoreSession session)
             var missing = SnapshotGap.Find(selected, brought, plan.Snapshot.Indices.Concat(planned));
             if (missing is []) continue;
 
-            gaps.Add(SnapshotGap.Warning(plan.Snapshot, previous, missing, plan.CommandFor(missing, previous.Snapshot)));
+            var gap = SnapshotGap.Warning(plan.Snapshot, previous, missing, plan.CommandFor(missing, previous.Snapshot));
+            gaps.Add(gap with { IsWarning = request.Snapshot is not null });
         }
 
         return gaps;

@@ -20,7 +20,7 @@ internal sealed record RestorePlans(
 
     public ReplacedData Replaced { get; init; } = ReplacedData.None;
 
-    /// <summary>The warnings of requested indices that only an earlier snapshot has.</summary>
+    /// <summary>The requested indices that only an earlier snapshot has.</summary>
     public IReadOnlyList<Problem> Gaps { get; init; } = [];
 
     /// <summary>The names of the indices that the cluster should have after the restore.</summary>
@@ -80,7 +80,7 @@ internal sealed record RestorePlans(
         where lost.Count > 0
         select new Problem(
             $"The restore has finished, but {RestoreSelection.Listed(lost.Select(index => index.As))} is missing. "
-                + "Something deleted it during the restore, such as the retention of its data stream.",
+                + "It was not a part of its data stream, or something deleted it during the restore, such as the stream's retention.",
             $"if you need it, restore it alone: {plan.CommandFor(lost.Select(index => index.Name), plan.Snapshot.Snapshot)}");
 
     /// <summary>Returns an error if a requested index was not complete in any snapshot.</summary>

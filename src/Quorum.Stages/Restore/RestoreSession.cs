@@ -2,6 +2,7 @@ using Quorum.Clients.Changes;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Running;
@@ -171,18 +172,35 @@ internal sealed class RestoreSession
         if (Logins is not null && !await Logins.IsSecurityIndexDownAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation) };
 
-        if (plan.Features.Contains(RestoreRequest.GlobalState))
-        {
-            var shutdowns = await Client.ShutdownsAsync(Cancellation);
-            record = record with { Shutdowns = shutdowns?.Select(shutdown => shutdown.NodeId).ToArray() };
-            record = await new LiveRetentions(this).AddToAsync(record, FindStateRestore(_storedRecords));
-        }
+        if (plan.Features.Contains(RestoreRequest.GlobalState)) record = await AddGlobalStateAsync(record);
 
         foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Supersedes).Where(_ => _request.IsWholeCluster))
             _storedRecords = _storedRecords?.Without(KeyOfFullRestore(abandoned));
 
         await SaveAsync(record);
         return record;
+    }
+
+    /// <summary>
+    /// Notes what the global state must not destroy. If another restore of it is unfinished, the live state may already come from that
+    /// restore's snapshot, so its notes are taken over.
+    /// </summary>
+    private async Task<RestoreRecord> AddGlobalStateAsync(RestoreRecord record)
+    {
+        var retentions = new LiveRetentions(this);
+        var earlier = FindStateRestore(_storedRecords) is { } unfinished && await retentions.MayBeHeldAsync() ? unfinished : null;
+        var shutdowns = await Client.ShutdownsAsync(Cancellation);
+        var indices = await Client.IndexSettingsAsync(Cancellation);
+        var guard = new RemovalGuard(Run.Context, confirm: null);
+        return await retentions.AddToAsync(record, earlier) with
+        {
+            RetentionBaseline = earlier?.RetentionBaseline ?? await guard.ReadRetentionBaselineAsync(Client, Cancellation),
+            Undo = earlier?.Undo ?? record.Undo,
+            Shutdowns = shutdowns?.Select(shutdown => shutdown.NodeId).ToArray(),
+            NewestIndex = earlier?.NewestIndex ?? indices.Select(RestoreRecord.CreationOf).DefaultIfEmpty().Max(),
+            DefinitionsInUse = earlier is null ? await new NeededDefinitions(this).ReadInUseAsync() : earlier.DefinitionsInUse,
+            SnapshotPolicies = earlier is { HasState: false } ? earlier.SnapshotPolicies : await new LiveSnapshotPolicies(this).ReadAsync(),
+        };
     }
 
     /// <summary>Returns the newest unfinished restore of this cluster's global state, or null.</summary>

@@ -81,8 +81,13 @@ internal sealed class StateRestore(RestoreSession session)
             if (plan.Features.Contains(RestoreRequest.GlobalState)) await RestoreGlobalStateAsync(record);
             await RestoreFeaturesAsync(plan, record);
 
-            record = record with { HasState = true };
+            record = record with { HasState = true, SnapshotPolicies = record.SnapshotPolicies is null ? null : [] };
             await session.SaveAsync(record);
+        }
+        else if (plan.Features.Contains(RestoreRequest.GlobalState) && record.SnapshotPolicies is null)
+        {
+            // An earlier release has left the snapshot's policies in place.
+            await new LiveSnapshotPolicies(session).PutBackAsync(former: null);
         }
 
         if (session.Logins is not null) await session.Logins.DeleteSnapshotPasswordAsync(Cancellation);
@@ -147,7 +152,8 @@ internal sealed class StateRestore(RestoreSession session)
         var restored = await session.ReadKeptSettingsAsync();
         var names = restored.Keys.Union(record.Placement.Keys);
         var previous = names.ToDictionary(name => name, name => record.Placement.GetValueOrDefault(name));
-        if (previous.Count > 0) await session.Client.PutSettingsAsync(previous, Cancellation);
+        await ArchivedSettings.UpdateClusterAsync(session.Client, previous, session.Warn, Cancellation);
+        await new LiveSnapshotPolicies(session).PutBackAsync(record.SnapshotPolicies);
         if (previous.Keys.Any(Exclusions.Includes)) await session.Client.ReapplyExclusionsAsync(Cancellation);
 
         // A snapshot from the middle of a roll has its shutdown records, which would take those nodes out of the load balancer.
@@ -156,13 +162,11 @@ internal sealed class StateRestore(RestoreSession session)
             await session.Client.DeleteShutdownAsync(node, Cancellation);
 
         await session.OwnSnapshots.EnsureAsync(Progress, Cancellation);
-        await ReapplyBackupAsync();
+        await ReapplyBackupAsync(arePoliciesBack: record.SnapshotPolicies is not null);
     }
 
-    /// <summary>
-    /// Sets up the backup repository again. An unreachable bucket only causes a warning, so that it cannot block the restore.
-    /// </summary>
-    private async Task ReapplyBackupAsync()
+    /// <summary>Sets up the backup repository again. An unreachable bucket does not stop the restore.</summary>
+    private async Task ReapplyBackupAsync(bool arePoliciesBack)
     {
         var goal = RepositoryGoal.ForBackup(session.Run.Settings, session.Cluster.Infra, session.ClusterUuid);
         if (goal is null) return;
@@ -173,10 +177,8 @@ internal sealed class StateRestore(RestoreSession session)
         }
         catch (StageException failure)
         {
-            session.Warn(
-                $"{failure.Message} Quorum therefore could not reapply this repository's snapshot policies, "
-                    + $"which the restored global state may have overwritten. "
-                    + $"When the repository works, reapply them with {Advice.Snapshot}");
+            Remedy remedy = $"when the repository works, set it up again with its snapshot policies: {Advice.Snapshot}";
+            session.Problems.Add(new(failure.Message, remedy) { IsWarning = arePoliciesBack });
         }
     }
 

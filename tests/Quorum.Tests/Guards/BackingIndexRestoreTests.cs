@@ -21,17 +21,16 @@ public sealed class BackingIndexRestoreTests
     }
 
     [Fact]
-    public async Task Index_ThatDidNotComeWithItsStream_IsReportedUnlessAnotherFormDid()
+    public async Task Index_ThatDidNotComeWithItsStream_IsStillExpectedUnlessAnotherFormDid()
     {
-        var warnings = new List<string>();
         var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
         var snapshot = SnapshotOf(First, Second, Shrunk);
         var plan = new RestorePlan(RestoreRequest.Read(indices: "logs"), snapshot, RestorePlanTests.CreateTarget());
         var watch = new RestoreWatch(client, new ManualClock(), new SynchronousProgress<StageProgress>(_ => { }));
 
-        await new IndexRestore(client, "any", watch, warnings.Add).RunAsync(plan, default);
+        await new IndexRestore(client, "any", watch, _ => { }).RunAsync(plan, default);
 
-        Assert.StartsWith($"{First} was not restored", Assert.Single(warnings));
+        Assert.Equal(First, Assert.Single(plan.DeletedMembers).Name);
     }
 
     private static SnapshotContent SnapshotOf(params string[] indices) => new("nightly", "SUCCESS", indices) { DataStreams = ["logs"] };

@@ -63,8 +63,10 @@ public sealed class SnapshotSelectionGuardTests
         const string second = ".ds-logs-2027.01.01-000002";
         var plan = new RestorePlan(RestoreAll, SnapshotOf(BackingIndex, second) with { DataStreams = ["logs"] }, TargetWith());
 
-        Assert.Empty(plan.DropIndicesNotInStream(_ => false));
-        Assert.Equal(second, Assert.Single(plan.DropIndicesNotInStream(name => name == BackingIndex)).Name);
+        plan.DropIndicesNotInStream(_ => false);
+        Assert.Empty(plan.DeletedMembers);
+        plan.DropIndicesNotInStream(name => name == BackingIndex);
+        Assert.Equal(second, Assert.Single(plan.DeletedMembers).Name);
     }
 
     [Theory]

@@ -55,8 +55,9 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
         MakeUnfetchedSubmodule("images");
 
         foreach (var command in (string[])["Status", "Smoke", "StartSlots", "RenewDue", "Rollback"]) await Lab.MustAsync(command);
-        var restore = await Lab.MustAsync($"RestoreData --restore-features security --confirm {Lab.ClusterName}");
+        var restore = await Lab.RunAsync($"RestoreData --restore-features security --confirm {Lab.ClusterName}");
 
+        Assert.False(restore.Succeeded);
         Assert.Contains("cluster/ was not applied", restore.Output);
         Assert.True(await Team.CanLogInAsync("bob"));
     }

@@ -58,7 +58,13 @@ internal static class LifecycleEndToEnd
             await scenario.OlderRetention_ThatTheFolderCorrects_DeletesNothingAndIlmRunsAgain();
             await ResetAsync(scenario.Lab);
             await scenario.OlderRetention_OutsideTheFolder_KeepsIlmStoppedUntilSomebodyStartsIt();
+            await ResetAsync(scenario.Lab);
+            await scenario.OlderRetention_ThatDeletesNothingYet_AlsoKeepsIlmStopped();
         }),
+        Of<SnapshotPolicyTests>("ilm-snapshot-policies", "an older global state leaves today's snapshot policies in place",
+            scenario => scenario.Policies_ChangedAfterTheSnapshot_AreTodaysAndDeleteNothing()),
+        Of<LostDefinitionTests>("ilm-lost-definitions", "a restore that deletes a live index's definitions fails, and can be undone",
+            scenario => scenario.NewerDefinitions_OfLiveIndices_FailTheRestoreAndThePrintedCommandBringsThemBack()),
         Of<SavedPhaseTests>("ilm-move", "MoveIn brings shrunken and expired indices, and they stay",
             scenario => scenario.MovedIndices_SavedInADeletePhaseOrShrunken_AllArriveAndStay()),
         Of<SavedPhaseTests>("ilm-repair", "a repaired index does not resume a saved delete phase",

@@ -219,9 +219,9 @@ public sealed class RestoreStepGuardTests : GuardScenario
         Lab.Copy.Write("cluster/users.json", $"version https://git-lfs.github.com/spec/v1\noid sha256:{new string('a', 64)}\nsize 11\n");
         var runner = new Runner();
 
-        await runner.RunAsync(() => Lab.MustAsync("RestoreData --restore-features global-state"));
+        await runner.RunAsync(async () => Assert.False((await Lab.RunAsync("RestoreData --restore-features global-state")).Succeeded));
 
-        Assert.Contains("cluster/ was not applied, because some files cannot be read", Lab.Transcript);
+        Assert.Matches("(?s)cluster/ was not applied.*some files cannot be read", Lab.Transcript);
 
         // One write puts the setting back. Two more change and reset it, so that Elasticsearch reads it again. The other three note
         // that ILM is stopped, that it may start, and that it runs.

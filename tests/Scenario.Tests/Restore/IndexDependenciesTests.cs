@@ -11,7 +11,8 @@ public sealed class IndexDependenciesTests : LabScenario
     [InlineData("/_synonyms/own", """{"synonyms_set":[{"synonyms":"a, b"}]}""", Synonyms, "the synonym set own")]
     [InlineData("/_index_template/own", Template, null, "a matching index template")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Restore_WithoutADefinition_WarnsUntilItIsBack(string path, string body, string? settings, string missing)
+    public async Task Restore_WithoutADefinition_FailsIfWritesOrSearchesNeedItAndSmokeWarnsUntilItIsBack(
+        string path, string body, string? settings, string missing)
     {
         var events = settings is null ? "/_data_stream/events" : "/events";
         await Lab.SendAsync("PUT", path, body);
@@ -21,7 +22,10 @@ public sealed class IndexDependenciesTests : LabScenario
         await Lab.MustAsync("Snapshot");
         foreach (var lost in new[] { events, path, "/other" }) await Lab.SendAsync("DELETE", lost);
 
-        Assert.Matches($"lacks {missing}.* events", (await Lab.MustAsync("RestoreData --restore-indices events")).Output);
+        var run = await Lab.RunAsync("RestoreData --restore-indices events");
+
+        Assert.Matches($"lacks {missing}.* events", run.Output);
+        Assert.Equal(path.Contains("_ilm") || path.Contains("_template"), run.Succeeded);
         Assert.Matches($"lacks {missing}.* events", (await Lab.MustAsync("Smoke")).Output);
         Assert.DoesNotContain("lacks", (await Lab.MustAsync("RestoreData --restore-indices other")).Output);
 

@@ -25,6 +25,25 @@ internal static class ArchivedSettings
         warn($"settings that this cluster does not recognize were removed from {changed}: {settings}");
     }
 
-    private static IEnumerable<string> NamesIn(IndexSettings index) =>
-        index.All.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(name => name[Prefix.Length..]);
+    /// <summary>
+    /// Makes the first update of the cluster settings after a restore of the global state. That update archives the restored settings that
+    /// the nodes do not know, which would then block every later update.
+    /// </summary>
+    public static async Task UpdateClusterAsync(
+        ElasticsearchClient client, Dictionary<string, string?> changes, Action<string> warn, CancellationToken cancellation)
+    {
+        var reset = new Dictionary<string, string?> { [$"{Prefix}*"] = null };
+        await client.PutSettingsAsync(changes.Concat(reset).ToDictionary(), cancellation);
+
+        var archived = WithoutPrefix((await client.SettingsAsync(cancellation)).Persistent.Keys).ToList();
+        if (archived is []) return;
+
+        await client.PutSettingsAsync(reset, cancellation);
+        warn($"restored cluster settings that this cluster does not recognize were removed: {RestoreSelection.Listed(archived)}");
+    }
+
+    private static IEnumerable<string> NamesIn(IndexSettings index) => WithoutPrefix(index.All.Keys);
+
+    private static IEnumerable<string> WithoutPrefix(IEnumerable<string> settings) =>
+        settings.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(name => name[Prefix.Length..]);
 }

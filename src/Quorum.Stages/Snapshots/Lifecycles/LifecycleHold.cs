@@ -22,7 +22,7 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
     /// <summary>ILM was running, and waits until the policies of a restored global state have been checked.</summary>
     public const string RestoringState = "RESTORING_STATE";
 
-    /// <summary>The restored policies would delete live indices, so a person must start ILM. The policies follow this prefix.</summary>
+    /// <summary>The restored policies would delete live indices sooner, so a person must start ILM. They follow this prefix.</summary>
     public const string KeptStoppedPrefix = "KEPT_STOPPED ";
 
     /// <summary>Returns what the printed plan says about the hold.</summary>

@@ -16,7 +16,7 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
 
     /// <param name="policies">What each policy would do, such as "logs deletes after 7d instead of 90d".</param>
     public static Problem KeptStopped(string policies) => new(
-        $"ILM is stopped, and no index rolls over, because the policies of a restored global state would delete live indices: {policies}",
+        $"ILM is stopped, and no index rolls over, because a restored global state would delete live indices sooner: {policies}",
         $"correct each policy: declare it in cluster/ilm and run {Advice.Deploy}, or store it again as you did before\n"
             + $"when the retentions are right, start ILM: {Superuser.Curl("POST", "/_ilm/start")}");
 

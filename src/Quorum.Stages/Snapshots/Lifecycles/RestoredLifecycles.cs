@@ -39,6 +39,9 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         var changed = paused.FindAll(index => index.LosesProgress || index.LosesPolicy);
         await ChangeAsync(changed, index => LifecycleHold.MarkOnlySettings(index.Mark with { IsRecorded = true }));
         await ProtectFromRetentionAsync(changed.FindAll(index => index.IsInStream));
+        var detachedOutside = changed.Where(index => index is { IsInStream: false, LosesPolicy: true }).Select(index => index.Name);
+        await new RestoredRetentions(client, run.Context.Clock, _warnings.Add) { IgnoresPolicies = true }
+            .ResetAgesOutsideStreamsAsync(detachedOutside, Cancellation);
         Report(paused);
         await client.RemoveIlmAsync(changed.Where(index => index.LosesProgress).Select(index => index.Name), Cancellation);
         await ChangeAsync(paused, index => index.ResumeSettings());

@@ -34,16 +34,41 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         {
             // Retention never deletes the write index.
             var rolledOver = streams.GetValueOrDefault(stream, []).SkipLast(1).Where(names.Contains);
-            var expiring = indices.IntersectBy(rolledOver, index => index.Name).Where(index => ExpiresSoon(index, retention)).ToList();
-            if (expiring.Count == 0) continue;
-
-            var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
-            var changes = expiring.Select(index => (index, new JsonObject { [IlmSettings.OriginSetting] = now }));
-            await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
-            warn($"the data in {RestoreSelection.Listed(expiring.Select(index => index.Name))} may be old enough to expire at once. "
-                + $"To keep it, Quorum made the retention of {stream} count from now. "
-                + $"The data expires at {Durations.Day(clock.Now + retention)}");
+            await ResetAsync(stream, retention, indices.IntersectBy(rolledOver, index => index.Name), cancellation);
         }
+    }
+
+    /// <summary>Resets the age of backing indices that were restored alone, so that they survive being added to their stream.</summary>
+    /// <param name="names">Indices that are in no data stream. Those that never were in one are ignored.</param>
+    public async Task ResetAgesOutsideStreamsAsync(IEnumerable<string> names, CancellationToken cancellation)
+    {
+        var backing = names.Where(name => RestoreSelection.StreamOf(name) is not null).ToList();
+        if (backing is []) return;
+
+        var retentions = await RetentionsAsync(cancellation);
+        var indices = (await client.IndexSettingsAsync(cancellation)).IntersectBy(backing, index => index.Name);
+
+        // A stream that is absent, or has no retention, may get any retention before the index is added.
+        foreach (var store in indices.GroupBy(StoreOf))
+            await ResetAsync(store.Key, retentions.GetValueOrDefault(store.Key, TimeSpan.Zero), store, cancellation);
+
+        static string StoreOf(IndexSettings index) => RestoreSelection.StreamOf(index.Name)
+            + (index.Name.StartsWith(".fs-", StringComparison.Ordinal) ? ElasticsearchClient.FailuresSelector : "");
+    }
+
+    private async Task ResetAsync(string stream, TimeSpan retention, IEnumerable<IndexSettings> indices, CancellationToken cancellation)
+    {
+        var expiring = indices.Where(index => ExpiresSoon(index, retention)).ToList();
+        if (expiring is []) return;
+
+        var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
+        var changes = expiring.Select(index => (index, new JsonObject { [IlmSettings.OriginSetting] = now }));
+        await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
+        if (retention == TimeSpan.Zero) return;
+
+        warn($"the data in {RestoreSelection.Listed(expiring.Select(index => index.Name))} may be old enough to expire at once. "
+            + $"To keep it, Quorum made the retention of {stream} count from now. "
+            + $"The data expires at {Durations.Day(clock.Now + retention)}");
     }
 
     private async Task<Dictionary<string, TimeSpan>> RetentionsAsync(CancellationToken cancellation)

@@ -1,4 +1,3 @@
-using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots.Choice;
@@ -33,7 +32,7 @@ internal sealed class IndexRestore(
 
         await StartPendingAsync(plan, cancellation);
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
-        WarnOfIndicesNotInStream(plan, plan.DropIndicesNotInStream(settings.ContainsKey));
+        plan.DropIndicesNotInStream(settings.ContainsKey);
 
         // A stream's own retention ignores every hold, and can delete a member at any moment, so the ages come first.
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
@@ -45,7 +44,7 @@ internal sealed class IndexRestore(
         await OnAliasesSetUpAsync();
         await ArchivedSettings.ClearAsync(client, restored.Where(index => !members.Contains(index.Name)), warn, cancellation);
         if (ReducesReplicas) await SurplusReplicas.RemoveAsync(client, plan.Target, restored, warn, cancellation);
-        WarnOfLoneBackingIndices(plan);
+        await ProtectLoneBackingIndicesAsync(plan, cancellation);
 
         try
         {
@@ -107,25 +106,15 @@ internal sealed class IndexRestore(
         warn($"restored {RestoreSelection.Listed(names)} without the allocation filters that no node matches: {filters}");
     }
 
-    private void WarnOfIndicesNotInStream(RestorePlan plan, List<RestoredIndex> leftOut)
+    private async Task ProtectLoneBackingIndicesAsync(RestorePlan plan, CancellationToken cancellation)
     {
-        var restored = plan.Indices.Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
-        foreach (var index in leftOut.Where(index => !restored.Contains(IndexNameVariants.OriginalName(index.Name))))
-            warn($"{index.Name} was not restored, because it was not a part of the data stream {index.Stream}, "
-                + "or the stream's retention deleted it at once; if you need it, give its name to --restore-indices");
-    }
-
-    private void WarnOfLoneBackingIndices(RestorePlan plan)
-    {
-        foreach (var index in plan.Indices.Where(index => index.Stream is null && index.As == index.Name))
+        var lone = plan.Indices.Where(index => index.Stream is null && index.As == index.Name).Select(index => index.Name).ToList();
+        await new RestoredRetentions(client, watch.Clock, warn).ResetAgesOutsideStreamsAsync(lone, cancellation);
+        foreach (var index in lone)
         {
-            var stream = RestoreSelection.StreamOf(index.Name);
-            if (stream is null) continue;
-
-            warn($"{index.Name} was restored outside the data stream {stream}, so searches of the stream miss it; "
-                + "to add it to the stream, use POST /_data_stream/_modify with add_backing_index. The index keeps its age, so the "
-                + "stream's retention may delete it again at once; to prevent that, first set its "
-                + $"{IlmSettings.OriginSetting} to the current time");
+            if (RestoreSelection.StreamOf(index) is { } stream)
+                warn($"{index} was restored outside the data stream {stream}, so searches of the stream miss it; "
+                    + "to add it to the stream, use POST /_data_stream/_modify with add_backing_index");
         }
     }
 

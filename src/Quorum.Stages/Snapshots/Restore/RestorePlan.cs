@@ -53,10 +53,10 @@ public sealed class RestorePlan
     internal RestoreSite Target => _target;
 
     /// <summary>
-    /// The indices that have left their data stream since an interrupted run restored it. A stream can only be restored as a whole, so they
-    /// are not among <see cref="Indices"/>.
+    /// The indices that did not come with their data stream, or have left it since an interrupted run restored it. A stream can only be
+    /// restored as a whole, so they are not among <see cref="Indices"/>.
     /// </summary>
-    internal IReadOnlyList<RestoredIndex> DeletedMembers { get; }
+    internal IReadOnlyList<RestoredIndex> DeletedMembers { get; private set; }
 
     /// <summary>Returns the command that restores these indices alone, from the same repository and with the same prefix.</summary>
     internal Advice CommandFor(IEnumerable<string> indices, string snapshot)
@@ -80,14 +80,15 @@ public sealed class RestorePlan
     /// Leaves out the indices that did not come with their data stream, such as the target of an unfinished shrink. A snapshot does not
     /// list the members of a stream, so this shows only after the restore has begun.
     /// </summary>
-    /// <returns>The indices that were left out.</returns>
-    internal List<RestoredIndex> DropIndicesNotInStream(Func<string, bool> exists)
+    internal void DropIndicesNotInStream(Func<string, bool> exists)
     {
         var streams = Indices.Where(index => exists(index.As)).Select(index => index.Stream).ToHashSet();
         var absent = Indices.Where(index => index.Stream is { } stream && streams.Contains(stream) && !exists(index.As)).ToList();
         Indices = [.. Indices.Except(absent)];
         Pending = [.. Pending.Except(absent)];
-        return absent;
+
+        var restored = Indices.Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
+        DeletedMembers = [.. DeletedMembers, .. absent.Where(index => !restored.Contains(IndexNameVariants.OriginalName(index.Name)))];
     }
 
     public RestoreOrder Order =>

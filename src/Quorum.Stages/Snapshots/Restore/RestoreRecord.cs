@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Quorum.Elasticsearch;
 using Quorum.Running;
@@ -46,6 +47,24 @@ internal sealed record RestoreRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Retentions { get; init; }
 
+    /// <summary>
+    /// The snapshot policies from before the global state was restored, by name. Empty once they are back, and null if unknown.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, JsonObject>? SnapshotPolicies { get; init; }
+
+    /// <summary>Says which retentions of <c>cluster/</c> were in effect before the global state was restored. Null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RetentionBaseline { get; init; }
+
+    /// <summary>The definitions that indices used before the global state was restored. Null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? DefinitionsInUse { get; init; }
+
+    /// <summary>The creation date of the newest index before the global state was restored. Null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? NewestIndex { get; init; }
+
     /// <summary>The ids of the nodes that had a shutdown record before the global state was restored. Null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Shutdowns { get; init; }
@@ -72,6 +91,11 @@ internal sealed record RestoreRecord(
     /// resumed.
     /// </summary>
     public RestoreRecord? Earlier { get; init; }
+
+    public static long CreationOf(IndexSettings index) => long.TryParse(index["index.creation_date"], out var millis) ? millis : 0;
+
+    /// <summary>Returns false for an index that a client has created during the restore. A restored index keeps its old date.</summary>
+    public bool ExistedBefore(IndexSettings index) => CreationOf(index) <= (NewestIndex ?? long.MaxValue);
 
     /// <summary>
     /// Returns true if a resumed restore can skip setting up the aliases of this snapshot's indices. Either that step is already done, or
@@ -115,14 +139,30 @@ internal sealed record RestoreRecord(
     }
 
     /// <summary>
-    /// Drops the list of index names, the list of API keys or both, if the restore's saved state is too large for its SSM parameter. A
-    /// restore can be resumed without these lists. The retentions go last, and a resumed run then distrusts every policy.
+    /// Keeps as many of the lists as fit into the SSM parameter, the most important first. A restore can be resumed without them. Without
+    /// the retentions, it distrusts every policy.
     /// </summary>
     private RestoreRecord TrimToFit()
     {
-        var withoutKeys = this with { WorkingKeys = null };
-        RestoreRecord[] candidates = [this, this with { Indices = null }, withoutKeys, withoutKeys with { Indices = null }];
-        return Array.Find(candidates, candidate => candidate.Fits()) ?? candidates[^1] with { Retentions = Retentions is null ? null : "" };
+        var withoutLists = this with
+        {
+            Retentions = Retentions is null ? null : "",
+            SnapshotPolicies = null,
+            RetentionBaseline = null,
+            WorkingKeys = null,
+            Indices = null,
+            DefinitionsInUse = null,
+        };
+        Func<RestoreRecord, RestoreRecord>[] additions =
+        [
+            record => record with { Retentions = Retentions },
+            record => record with { SnapshotPolicies = SnapshotPolicies },
+            record => record with { RetentionBaseline = RetentionBaseline },
+            record => record with { WorkingKeys = WorkingKeys },
+            record => record with { Indices = Indices },
+            record => record with { DefinitionsInUse = DefinitionsInUse },
+        ];
+        return additions.Aggregate(withoutLists, (kept, add) => add(kept) is var larger && larger.Fits() ? larger : kept);
     }
 
     // The text is ASCII, so each character is one byte.

@@ -24,13 +24,30 @@ internal sealed partial class ResultCheck(ElasticsearchClient client, Cancellati
     /// <summary>True for a move, which leaves an index read-only if its original was.</summary>
     public bool MayBeReadOnly { get; init; }
 
+    /// <summary>
+    /// Selects the indices whose blocks and aliases were taken from a live original, as in a repair. If such an index takes no writes, it
+    /// took none before, which is only a warning.
+    /// </summary>
+    public Func<string, bool> IsLikeItsOriginal { get; init; } = _ => false;
+
     /// <summary>The indices of the old cluster, of which a later part of a move may bring an alias's write index.</summary>
     public IReadOnlyList<string> SourceIndices { get; init; } = [];
 
     /// <summary>Turns the names of the missing indices into problems.</summary>
     public Func<IReadOnlySet<string>, IEnumerable<Problem>> DescribeMissing { get; init; } = _ => [];
 
-    /// <summary>A failed read is only a warning, because the command has done its work.</summary>
+    /// <summary>Ends a command that has done all that it could. It fails unless all problems are warnings.</summary>
+    public static StageOutcome Conclude(
+        CommandRun run, StageOutcome outcome, IReadOnlyList<Problem?> problems, Func<string, Remedy, StageException> createError)
+    {
+        outcome = outcome.Warn(problems.OfType<Problem>().DistinctBy(problem => problem.What).Where(problem => problem.IsWarning));
+        if (Problem.ToException(problems) is not { } error) return outcome;
+
+        run.Output.Say($"Finished, except for the problems below: {outcome.Summary}");
+        foreach (var warning in outcome.Facts.Where(fact => fact.Key == StageOutcome.Warning)) run.Progress.Warn(warning.Value);
+        throw createError(error.Message, error.Remedy.Then(outcome.Remedy));
+    }
+
     /// <param name="expected">The indices that the command has brought.</param>
     public async Task<List<Problem>> RunAsync(IReadOnlyList<string> expected)
     {
@@ -40,7 +57,7 @@ internal sealed partial class ResultCheck(ElasticsearchClient client, Cancellati
         }
         catch (ElasticsearchException failure)
         {
-            return [Problem.Warning($"could not check that all indices are there and take writes: {failure.Message}", Advice.Status)];
+            return [new($"could not check that all indices are there and take writes: {failure.Message}", Advice.Status)];
         }
     }
 
@@ -91,7 +108,9 @@ internal sealed partial class ResultCheck(ElasticsearchClient client, Cancellati
             if (writeIndex is not null) return writeIndex == index.Name ? CheckWriteIndex("alias", alias, index) : null;
 
             // An index that was restored without its aliases on purpose has a warning of its own.
-            return members.Count > 0 || index.IsOn(IlmSettings.IndexingComplete) ? NoWriteIndex(alias, index) : null;
+            if (members.Count == 0 && !index.IsOn(IlmSettings.IndexingComplete)) return null;
+
+            return NoWriteIndex(alias, index) with { IsWarning = IsLikeItsOriginal(index.Name) };
         }
     }
 
@@ -100,7 +119,10 @@ internal sealed partial class ResultCheck(ElasticsearchClient client, Cancellati
         var rollover = Superuser.Curl("POST", $"/{Uri.EscapeDataString(name)}/_rollover");
         Remedy remedy = $"to give {name} a new write index, make sure that an index template matches, then run {rollover}";
         if (!MayBeReadOnly && Array.Find(WriteBlocks, index.IsOn) is { } block)
-            return Problem.Warning($"the {kind} {name} rejects writes, because its write index {index.Name} has {block}", remedy);
+        {
+            var what = $"the {kind} {name} rejects writes, because its write index {index.Name} has {block}";
+            return new(what, remedy) { IsWarning = IsLikeItsOriginal(index.Name) };
+        }
 
         return index.IsOn(IlmSettings.IndexingComplete)
             ? Problem.Warning($"ILM will not roll over the {kind} {name}, because {index.Name} has rolled over before", remedy)
@@ -115,7 +137,7 @@ internal sealed partial class ResultCheck(ElasticsearchClient client, Cancellati
         var next = Counter().Replace(name, number => $"{long.Parse(number.Value, CultureInfo.InvariantCulture) + 1:D6}");
         var body = new JsonObject { ["aliases"] = new JsonObject { [alias] = new JsonObject { ["is_write_index"] = true } } };
         var create = Superuser.Curl("PUT", $"/{Uri.EscapeDataString(next)}").With("--curl-body", body.ToJsonString());
-        return Problem.Warning(
+        return new(
             $"the alias {alias} has no write index, so clients cannot write to it; its newest index is {newest.Name}",
             $"unless you will still restore or move a newer index of {alias}, create the next one: {create}");
     }

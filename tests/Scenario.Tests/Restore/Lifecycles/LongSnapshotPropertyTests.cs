@@ -39,8 +39,9 @@ public sealed class LongSnapshotPropertyTests
         foreach (var history in histories) await history.Series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.DeletePhase(Retention));
         await lab.AdvanceTimeAsync(Wait);
 
-        var run = await lab.MustAsync($"RestoreData --restore-indices s* --restore-snapshot {snapshot}");
+        var run = await lab.RunAsync($"RestoreData --restore-indices s* --restore-snapshot {snapshot}");
 
+        Assert.True(run.Succeeded != histories.Exists(history => history.LosesItsWriteIndex), run.Output);
         foreach (var history in histories) await history.RequireRestoredOrNamedAsync(run);
         foreach (var history in histories) await history.WriteAsync(run);
         await lab.AdvanceTimeAsync(Wait);
@@ -59,6 +60,8 @@ public sealed class LongSnapshotPropertyTests
         private bool _hasOnlyTheOldestIndex = true;
 
         public ManagedSeries Series { get; } = new(lab, $"s{(char)('a' + number)}", flags.IsStream) { Replicas = 2 };
+
+        public bool LosesItsWriteIndex => flags is { IsStream: false, RollsOver: true };
 
         /// <summary>The oldest index is shrunk beforehand, because its absence cannot be told from its expiry.</summary>
         public async Task BeginAsync()
@@ -94,7 +97,7 @@ public sealed class LongSnapshotPropertyTests
 
         public async Task WriteAsync(LabRun run)
         {
-            if (flags is { IsStream: false, RollsOver: true }) await lab.RunPrintedAsync(run, $"\"{Series.Name}\":");
+            if (LosesItsWriteIndex) await lab.RunPrintedAsync(run, $"\"{Series.Name}\":");
             _writeIndex = await _ilm.WriteAsync(Series.Name, NewDocuments);
         }
 

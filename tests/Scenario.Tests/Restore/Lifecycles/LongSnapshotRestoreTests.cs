@@ -53,8 +53,9 @@ public sealed class LongSnapshotRestoreTests : LifecycleScenario
         await Ilm.DeleteAllDataAsync();
 
         var copy = await Lab.MustAsync("RestoreData --restore-indices hits-* --restore-prefix copy-");
-        var run = await Lab.MustAsync("RestoreData --restore-indices hits-*");
+        var run = await Lab.RunAsync("RestoreData --restore-indices hits-*");
 
+        Assert.False(run.Succeeded, run.Output);
         Assert.Contains("the alias hits has no write index", run.Output);
         Assert.DoesNotContain("write index", copy.Output);
         await Lab.RunPrintedAsync(run, "is_write_index");
@@ -77,6 +78,8 @@ public sealed class LongSnapshotRestoreTests : LifecycleScenario
         var run = await MoveAsync(indices);
 
         Assert.Equal(isWhole, run.Output.Contains("the alias hits has no write index"));
+        Assert.Equal(isWhole, !run.Succeeded);
+        Assert.DoesNotContain("MoveIn", (await Lab.MustAsync("Status")).Output);
     }
 
     [Theory]
@@ -88,8 +91,9 @@ public sealed class LongSnapshotRestoreTests : LifecycleScenario
         var series = await SnapshotDuringShrinkAsync(isStream);
         await Ilm.DeleteAllDataAsync();
 
-        var run = await Lab.MustAsync("RestoreData --restore-indices web*");
+        var run = await Lab.RunAsync("RestoreData --restore-indices web*");
 
+        Assert.False(run.Succeeded, run.Output);
         Assert.Contains($"lacks {series.WriteIndex}, which the previous snapshot", run.Output);
         await Lab.RunPrintedAsync(run, "RestoreData --restore-indices");
         Assert.Equal((2 * Ilm.Documents) + 1, await Lab.CountAsync($"web,{series.WriteIndex}"));
@@ -103,6 +107,7 @@ public sealed class LongSnapshotRestoreTests : LifecycleScenario
 
         var run = await MoveAsync("web-*");
 
+        Assert.True(run.Succeeded, run.Output);
         Assert.Contains($"lacks {series.WriteIndex}, which the previous snapshot", run.Output);
         await Lab.RunPrintedAsync(run, $"--move-indices {series.WriteIndex}");
         Assert.Equal(Ilm.Documents, await Lab.CountAsync(series.WriteIndex));
@@ -129,7 +134,7 @@ public sealed class LongSnapshotRestoreTests : LifecycleScenario
         var snapshot = (await Lab.SnapshotNamesAsync("quorum"))[^1];
         await Ilm.DeleteAllDataAsync();
         Lab.CopySnapshots("old");
-        return await Lab.MustAsync($"MoveIn --move-from old/ --move-snapshot {snapshot} --move-indices {indices} --move-last");
+        return await Lab.RunAsync($"MoveIn --move-from old/ --move-snapshot {snapshot} --move-indices {indices} --move-last");
     }
 
     private async Task<ManagedSeries> SnapshotDuringRolloverAsync(string name, bool isStream)

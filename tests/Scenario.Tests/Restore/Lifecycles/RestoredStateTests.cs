@@ -1,5 +1,5 @@
+using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Scenarios.Snapshots;
-using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Restore.Lifecycles;
 
@@ -65,7 +65,7 @@ public sealed class RestoredStateTests : LifecycleScenario
         }
 
         await RaiseRetentionAfterASnapshotAsync("trail");
-        await KillAfterTheRestoreRequestAsync();
+        await Lab.KillAfterTheRestoreRequestAsync(Restore);
         await Lab.MustAsync("RestoreData --restore-indices spare --restore-prefix copy-");
 
         var run = await Lab.RunAsync(Restore);
@@ -80,7 +80,7 @@ public sealed class RestoredStateTests : LifecycleScenario
     {
         await RaiseRetentionAfterASnapshotAsync("trail");
         var snapshot = (await Lab.SnapshotNamesAsync("quorum"))[^1];
-        await KillAfterTheRestoreRequestAsync();
+        await Lab.KillAfterTheRestoreRequestAsync(Restore);
 
         var run = await Lab.RunAsync($"{Restore} --restore-snapshot {snapshot}");
 
@@ -89,13 +89,28 @@ public sealed class RestoredStateTests : LifecycleScenario
     }
 
     [Fact]
-    public async Task OlderRetention_ThatDeletesNothingYet_IsOnlyWarnedOf()
+    public async Task OlderRetention_ThatDeletesNothingYet_AlsoKeepsIlmStopped()
     {
         await RaiseRetentionAfterASnapshotAsync("trail", ageDays: 3);
 
-        var run = await Lab.MustAsync(Restore);
+        var run = await Lab.RunAsync(Restore);
 
+        Assert.False(run.Succeeded, run.Output);
         Assert.Contains("trail deletes after 7d instead of 90d", run.Output);
+        await Lab.UntilAsync(async () => await Ilm.ModeAsync() == "STOPPED");
+    }
+
+    [Fact]
+    public async Task Index_CreatedDuringTheRestore_DoesNotKeepIlmStopped()
+    {
+        await Ilm.PutPolicyAsync("trail", Ilm.DeletePhase("7d"));
+        await Lab.CreateIndexAsync("spare");
+        await Lab.MustAsync("Snapshot");
+        await Lab.KillAfterTheRestoreRequestAsync(Restore);
+        await Lab.SendAsync("PUT", "/trail", """{"settings":{"lifecycle.name":"trail"}}""");
+
+        await Lab.MustAsync(Restore);
+
         Assert.Equal("RUNNING", await Ilm.ModeAsync());
     }
 
@@ -134,6 +149,51 @@ public sealed class RestoredStateTests : LifecycleScenario
             "PUT", "/_cluster/settings", $$$"""{"persistent":{"data_streams.lifecycle.retention.default":"{{{retention}}}"}}""");
     }
 
+    [Theory]
+    [InlineData("discovery.zen.publish_timeout")]
+    [InlineData("archived.discovery.zen.publish_timeout")]
+    public async Task Setting_ThatOnlyAnOlderVersionKnows_IsRemovedAndBlocksNoUpdate(string setting)
+    {
+        var settings = Lab.World.Get<SimulatedNodes>().Model.Cluster!.Persistent;
+        Lab.World.Do(() => settings[setting] = "30s");
+        await Lab.MustAsync("Snapshot");
+        Lab.World.Do(() => settings.Remove(setting));
+
+        await Lab.MustAsync(Restore);
+
+        Assert.DoesNotContain("zen", await Lab.SendAsync("GET", "/_cluster/settings"));
+        Assert.Equal("RUNNING", await Ilm.ModeAsync());
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(Restore)]
+    [InlineData($"{Restore} --restore-snapshot quorum-manual")]
+    public async Task DeclaredRetention_ThatWasInEffectBeforeTheRestore_NeedsNoConfirmation(string killedCommand)
+    {
+        await SnapshotLongRetentionAsync(today: "7d", declared: "7d");
+        if (killedCommand != "") await Lab.KillAfterTheRestoreRequestAsync(killedCommand);
+
+        await Lab.MustAsync(Restore);
+
+        Assert.Contains("7d", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
+    }
+
+    [Fact]
+    public async Task DeclaredRetention_ShorterThanBeforeTheRestore_IsSkippedUntilADeploymentConfirmsIt()
+    {
+        await SnapshotLongRetentionAsync(today: "90d", declared: "6m");
+
+        var run = await Lab.RunAsync($"{Restore} --confirm {Lab.ClusterName}");
+
+        Assert.False(run.Succeeded, run.Output);
+        Assert.Matches("(?s)cluster/ was not applied.*6m", run.Output);
+        Assert.Contains("365d", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
+        Assert.Equal("RUNNING", await Ilm.ModeAsync());
+        await Lab.RunPrintedAsync(run, "Deploy --confirm");
+        Assert.Contains("6m", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
+    }
+
     [Fact]
     public async Task ShutdownRecords_SavedDuringARoll_DoNotReturn()
     {
@@ -148,18 +208,13 @@ public sealed class RestoredStateTests : LifecycleScenario
         Assert.Equal([nodes[1]], records.Select(record => $"{record!["node_id"]}"));
     }
 
-    private async Task KillAfterTheRestoreRequestAsync()
+    private async Task SnapshotLongRetentionAsync(string today, string declared)
     {
-        Runner runner = null!;
-        runner = new() { BeforeEachWrite = KillIfDue };
-        await runner.RunAsync(() => Lab.MustAsync(Restore));
-        Assert.True(runner.IsDead);
-        await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
-
-        void KillIfDue()
-        {
-            if (runner.Writes.Exists(write => write.Name.EndsWith("/_restore"))) runner.Kill();
-        }
+        await Ilm.PutPolicyAsync("trail", Ilm.DeletePhase("365d"));
+        await Lab.SendAsync("PUT", "/trail", """{"settings":{"lifecycle.name":"trail"}}""");
+        await Lab.MustAsync("Snapshot");
+        await Ilm.PutPolicyAsync("trail", Ilm.DeletePhase(today));
+        Lab.Copy.Write("cluster/ilm/trail.json", Ilm.Policy(Ilm.DeletePhase(declared)));
     }
 
     /// <summary>Creates an index and a policy of the same name. The snapshot has 7 days as the retention, and the cluster has 90.</summary>

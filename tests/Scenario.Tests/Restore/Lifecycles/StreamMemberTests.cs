@@ -70,7 +70,7 @@ public sealed class StreamMemberTests : LifecycleScenario
         Assert.DoesNotMatch("RestoreData|ILM", (await Lab.MustAsync("Status")).Output);
         var lone = await Lab.RunPrintedAsync(run, $"--restore-indices {series.FirstIndex}");
         Assert.Equal(Ilm.Documents, await Lab.CountAsync(series.FirstIndex));
-        Assert.Matches("keeps its age.*index.lifecycle.origination_date", lone.Output);
+        Assert.Contains("add_backing_index", lone.Output);
 
         void DeleteAtVerification(string text)
         {

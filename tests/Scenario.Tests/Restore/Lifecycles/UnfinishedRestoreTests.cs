@@ -122,6 +122,7 @@ public sealed class UnfinishedRestoreTests
         await lab.SendAsync("PUT", "/bills", """{"settings":{"lifecycle.name":"kept"}}""");
         await lab.MustAsync("Snapshot");
         await ilm.DeleteAllDataAsync();
+        await ilm.PutPolicyAsync("kept", Ilm.DeletePhase(declaredRetention));
         lab.Copy.Write("cluster/ilm/kept.json", Ilm.Policy(Ilm.DeletePhase(declaredRetention)));
 
         await lab.MustAsync("RestoreData");
