@@ -164,6 +164,12 @@ public sealed partial record InfraConfig
     public string HttpsCertificate { get; init; } = "";
 
     [Option(
+        "the roles that `elasticsearch.yml` may give to [requests without a login](../guides/image.md#requests-without-a-login)",
+        Example = "viewer",
+        OmitIfDefault = true)]
+    internal IReadOnlyList<string> AnonymousRoles { get; init; } = [];
+
+    [Option(
         "the IAM permissions boundary: `own` (Quorum creates boundaries for the cluster's roles, but not for GitHub's roles), "
             + "`off` (none), or the ARN of your policy, which applies to every role")]
     [Matches($@"^off\z|{PolicyArnPattern}", "\"own\" (Quorum creates the boundary), \"off\" (no boundary), or the ARN of an IAM policy")]

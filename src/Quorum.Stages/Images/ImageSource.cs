@@ -74,7 +74,8 @@ public sealed partial record ImageSource(
             config.SettingsSource, config.Settings, dockerfile.Environment, StepReview.SettingOf);
         foreach (var setting in effectiveSettings.Where(each => each.File == BuildContext.DockerfileName)) review.CheckVariable(setting);
 
-        LoginSettings.Check(effectiveSettings, version.Major, findings);
+        SecretSettings.CheckVariables(config.Settings, effectiveSettings, findings);
+        LoginSettings.Check(effectiveSettings, version.Major, settings.Infra.AnonymousRoles, findings);
         findings.ThrowIfErrors();
 
         context = context.WithDockerfile(dockerfile.WithPluginInstall(plugins, zips.CopySteps));

@@ -62,10 +62,10 @@ public sealed class SecurityClaimsTests
     public async Task Options_ThatNeedAPerson_AreThoseOfTheDocument()
     {
         string[] replacing = ["clusterName", "region", "accountId", "zoneLetters", "vpcCidr", "vpcId", "subnetIds", "iamPath"];
-        string[] forTheEngine = ["ignoreTags", "moving"];
+        string[] withoutResources = ["ignoreTags", "moving", "anonymousRoles"];
         var others = Others.Split([' ', '\n']).ToDictionary(pair => pair.Split('=')[0], pair => pair.Split('=', 2)[1]);
         var needing = new List<string>();
-        foreach (var key in InfraConfigKeys.All.Where(key => !replacing.Concat(forTheEngine).Contains(key.Name)))
+        foreach (var key in InfraConfigKeys.All.Where(key => !replacing.Concat(withoutResources).Contains(key.Name)))
         {
             var before = key.Name switch
             {

@@ -35,7 +35,7 @@ public sealed class ImageCaseTests : IDisposable
             refusal.Split(Environment.NewLine),
             line => Assert.Matches("^images.*only from its keystore → .*keystore/s3.client.other.access_key, .*Docs keystore", line),
             line => Assert.Matches("^images.*only from its keystore → .*keystore/s3.client.other.secret_key", line),
-            line => Assert.Matches("^warning: .*in clear.* → .*keystore/xpack.*.ldap.staff.secure_bind_password", line));
+            line => Assert.Matches("^images.*in clear.* → .*keystore/xpack.*.ldap.staff.secure_bind_password", line));
         Assert.DoesNotMatch("(?i)not-?a-?real", refusal);
     }
 

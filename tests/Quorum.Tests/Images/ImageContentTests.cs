@@ -118,9 +118,10 @@ public sealed class ImageContentTests : IDisposable
     [InlineData(Yml, "azure.client.default:\n  key: hunter2")]
     [InlineData(Yml, "xpack.security.authc.realms.oidc.a.rp.client_secret: hunter2")]
     [InlineData(Yml, "xpack.security.authc.realms.ldap.a.secure_bind_password: hunter2")]
+    [InlineData(Yml, "reindex.ssl.key_passphrase: ${hunter2}x")]
     [InlineData("Dockerfile", "FROM a:1\nENV s3.client.default.secret_key=hunter2")]
     [InlineData("Dockerfile", "FROM a:1\nRUN [\"elasticsearch-keystore\", \"-v\", \"add-file\", \"a\", \"hunter2\"]")]
-    public void Secret_ThatCannotWorkThere_IsRefusedAndNotQuoted(string file, string text)
+    public void Secret_ThatBelongsInTheKeystore_IsRefusedAndNotQuoted(string file, string text)
     {
         var refusal = _folder.Write(file, text).Refusal();
 
@@ -129,13 +130,12 @@ public sealed class ImageContentTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Yml, "reindex.ssl.key_passphrase: ${hunter2}x")]
     [InlineData(Yml, "xpack.monitoring.exporters.a.host: https://me:hunter2@a.test")]
     [InlineData(Yml, "# s3.client.default.secret_key: hunter2")]
     [InlineData("config/jvm.options.d/a.options", "-Dhttps.proxyPassword=hunter2")]
     [InlineData("config/saml.key", "-----BEGIN PRIVATE KEY-----\nhunter2")]
     [InlineData("Dockerfile", "ENV ELASTIC_PASSWORD=hunter2")]
-    public void Secret_ThatWorksThere_IsAWarningAndNotQuoted(string file, string text)
+    public void Secret_WithoutASecureSetting_IsAWarningAndNotQuoted(string file, string text)
     {
         var warning = Assert.Single((file == "Dockerfile" ? _folder.AppendSteps(text) : _folder.Write(file, text)).Read().Warnings);
 

@@ -44,6 +44,7 @@ public sealed class PlanPropertyTests
     [InlineData("revert kibanaMemory")]
     [InlineData("ElasticsearchYml")]
     [InlineData("ClusterFilesOf")]
+    [InlineData("anonymousRoles")]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Plan_OfASettingThatChangesNoResource_IsTheDeployment(string setting)
     {

@@ -10,6 +10,7 @@ namespace Quorum.Scenarios.Verification;
 public sealed class AnonymousAccessTests : LabScenario
 {
     private const string Setting = "xpack.security.authc.anonymous.roles", Role = "visitor", Check = "anonymous-access";
+    private const string Option = "anonymousRoles";
 
     internal static readonly EndToEndTest EndToEndCase = EndToEndTest.Of<AnonymousAccessTests>(
         "anonymous-access", "Verify fails exactly when a request without a login may write",
@@ -20,11 +21,11 @@ public sealed class AnonymousAccessTests : LabScenario
     {
         var configuration = File.ReadAllText(Lab.ConfigPath);
         var withoutRole = await Lab.MustAsync("Verify");
-        Lab.SetNodeSetting($"{Setting}: {Role}");
+        GiveToEverybody(Role);
 
         // A node reads the unquoted word as a Boolean, so Quorum must not refuse it.
         Lab.SetNodeSetting("action.destructive_requires_name: yes");
-        var deployment = await Lab.MustAsync("Deploy");
+        await Lab.MustAsync("Deploy");
 
         await SetRoleAsync(cluster: "monitor", index: "read");
         var reader = await Lab.MustAsync("Verify");
@@ -38,7 +39,6 @@ public sealed class AnonymousAccessTests : LabScenario
         var indexWriter = await Lab.RunAsync("Verify");
         Assert.Equal(HttpStatusCode.OK, await DeleteWithoutALoginAsync("/guestbook"));
 
-        Assert.Matches($"warning: .*{Setting}.*without a login", deployment.Output);
         Assert.Matches($"{Check}.*needs a login", withoutRole.Output);
         Assert.Matches($"{Check}.*may only read", reader.Output);
         Assert.False(templateWriter.Succeeded || indexWriter.Succeeded, Lab.Transcript);
@@ -50,17 +50,38 @@ public sealed class AnonymousAccessTests : LabScenario
 
         await Lab.SendAsync("DELETE", $"/_security/role/{Role}");
         File.WriteAllText(Lab.ConfigPath, configuration);
+        Lab.SetInfraOption(Option, null);
         await Lab.MustAsync("Deploy");
+    }
+
+    [Theory]
+    [InlineData($"{Setting}: superuser", "", "Plan")]
+    [InlineData($"{Setting}: superuser", "", "Deploy --allow anonymousRoles+superuser")]
+    [InlineData($"{Setting}: [viewer, superuser]", "viewer", "Deploy")]
+    [InlineData($"{Setting}.0: superuser", "super,superuser-2", "Deploy")]
+    [InlineData("ENV ES_SETTING_XPACK_SECURITY_AUTHC_ANONYMOUS_ROLES=superuser", "", "Deploy")]
+    public async Task Role_ThatTheProfileDoesNotList_IsRefused(string line, string listed, string command)
+    {
+        if (line.StartsWith("ENV", StringComparison.Ordinal)) File.AppendAllText(Lab.PathOf("images/elasticsearch/Dockerfile"), line);
+        else Lab.SetNodeSetting(line);
+        if (listed != "") Lab.SetInfraOption(Option, listed);
+
+        var run = await Lab.RunAsync(command);
+
+        Assert.False(run.Succeeded, run.Output);
+        Assert.Matches($"gives the privileges of superuser to every request.*Application.*Reader.*Monitoring.*{Option}", run.Output);
+        Assert.Equal(HttpStatusCode.Unauthorized, await DeleteWithoutALoginAsync("/guestbook"));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Superuser_ForRequestsWithoutALogin_IsWarnedOfInEachRunAndFailsVerify()
+    public async Task Superuser_ThatTheProfileLists_IsDeployedWithoutAWarningAndFailsVerify()
     {
-        Lab.SetNodeSetting($"{Setting}: superuser");
+        Lab.SetNodeSetting($"{Setting}: viewer, superuser");
+        Lab.SetInfraOption(Option, "superuser,viewer");
 
-        foreach (var command in (string[])["Plan", "Deploy", "Plan", "Deploy"])
-            Assert.Matches($"warning: .*{Setting}.*superuser", (await Lab.MustAsync(command)).Output);
+        foreach (var command in (string[])["Plan", "Deploy", "Deploy --allow es-a1-data"])
+            Assert.DoesNotMatch("(?i)warning.*anonymous", (await Lab.MustAsync(command)).Output);
 
         Assert.Matches($"{Check}: .*may write", (await Lab.RunAsync("Verify")).Output);
     }
@@ -71,7 +92,7 @@ public sealed class AnonymousAccessTests : LabScenario
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task Verify_ThroughRunCommand_AsksWithoutALogin(string role, bool passes)
     {
-        Lab.SetNodeSetting($"{Setting}: {role}");
+        GiveToEverybody(role);
         await Lab.MustAsync("Deploy");
 
         var verify = await Lab.RunAsync("Verify --cluster-access ssm");
@@ -89,6 +110,12 @@ public sealed class AnonymousAccessTests : LabScenario
         await Lab.MustAsync("Deploy");
 
         Assert.Matches($"{Check}.*no security", (await Lab.MustAsync("Verify")).Output);
+    }
+
+    private void GiveToEverybody(string role)
+    {
+        Lab.SetNodeSetting($"{Setting}: {role}");
+        Lab.SetInfraOption(Option, role);
     }
 
     private async Task<HttpStatusCode> DeleteWithoutALoginAsync(string path)

@@ -20,11 +20,12 @@ internal static class LoginSettings
         new("native", "Quorum's users and every login that Quorum has created", Order: -1),
     ];
 
-    public static void Check(IReadOnlyList<EffectiveSetting> settings, int major, Findings findings)
+    /// <param name="anonymousRoles">The roles that the profile allows for requests without a login.</param>
+    public static void Check(IReadOnlyList<EffectiveSetting> settings, int major, IReadOnlyList<string> anonymousRoles, Findings findings)
     {
         foreach (var setting in settings)
         {
-            var refusal = Refusal(setting);
+            var refusal = Refusal(setting) ?? AnonymousRefusal(setting, anonymousRoles);
             if (refusal is not null)
                 findings.Refuse(setting.File, setting.Line, $"{setting.Name} {refusal.What}", refusal.Remedy);
 
@@ -60,14 +61,24 @@ internal static class LoginSettings
         };
     }
 
+    private static Problem? AnonymousRefusal(EffectiveSetting setting, IReadOnlyList<string> allowedRoles)
+    {
+        if (!setting.IsAtOrBelow($"{SecuritySetting}.authc.anonymous.roles")) return null;
+
+        var roles = setting.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (roles.Except(allowedRoles).ToList() is not [_, ..] refused) return null;
+
+        return new(
+            $"gives the privileges of {Words.List(refused)} to every request without a login, and to every user",
+            "delete the setting, and give each client a login with the target Application, Reader or Monitoring. "
+                + "To keep the setting, list its roles as \"anonymousRoles\" in the profile's InfraOptions");
+    }
+
     private static Problem? WarningFor(EffectiveSetting setting) => setting.PartsBelow(SecuritySetting) switch
     {
         ["authc", "api_key", "enabled"] when setting.IsOff =>
             new("is false, which locks out every client that uses an API key, including Kibana's rules",
                 "delete the setting, unless nothing uses API keys"),
-        ["authc", "anonymous", "roles", ..] when setting.Value != "" => new(
-            $"gives the privileges of {setting.Value} to every request without a login, and to every user",
-            $"delete the setting, and give each client a login. To check whether such a request may write, run {Advice.Verify}"),
         ["http" or "transport", "filter", "deny", ..] => new(
             "may lock out the addresses of nodes, the bastion or the load balancer",
             "delete it; the security groups already control access to the nodes"),

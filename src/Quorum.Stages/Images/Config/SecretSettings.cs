@@ -21,7 +21,8 @@ internal static partial class SecretSettings
         ? "leaves its secrets in a layer of the image"
         : "leaves its secrets in a layer of the image. A node would not use them, because it replaces its keystore at startup";
 
-    public static bool IsSecret(string name) => SecureSettingName().IsMatch(name) || SecretName().IsMatch(name);
+    public static bool IsSecret(string name) =>
+        SecureSettingName().IsMatch(name) || SecretName().IsMatch(name) || SecureVariant(name) is not null;
 
     public static bool IsSecureSetting(string name) => SecureSettingName().IsMatch(name);
 
@@ -32,7 +33,7 @@ internal static partial class SecretSettings
         var isKnown = KnownSettings.ExistsInAnyVersion(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);
         if (!isKnown || IsSecureSetting(name)) return null;
 
-        var remedy = SuffixWithSecureVariant().IsMatch(name) ? $"store {SecureVariant(name)}" : "set it in elasticsearch.yml";
+        var remedy = SecureVariant(name) is { } secure ? $"store {secure}" : "set it in elasticsearch.yml";
         return $"this is not a secure setting, so storing it in the keystore would prevent nodes from starting; {remedy} instead";
     }
 
@@ -51,13 +52,21 @@ internal static partial class SecretSettings
         if (!setting.Values.Any(value => HoldsSecret(name, value))) return false;
 
         // Any Kibana setting can be stored in SSM, so kibana.yml never needs to contain a password.
-        var isSetting = name.Contains('.');
-        var remedy = kind.StoreSecretAdvice(isKibana && isSetting ? name : SecureVariant(name));
-        if (isKibana && isSetting && IsSecret(name))
+        var storedName = isKibana && name.Contains('.') ? name : SecureVariant(name);
+        var remedy = kind.StoreSecretAdvice(storedName ?? "SETTING");
+        if (storedName is not null && IsSecret(name))
             findings.Refuse(file, setting.Line, $"{name} is a secret and {PlainTextProblem}", remedy);
         else
             findings.Warn(file, setting.Line, $"{name} holds a secret, which {PlainTextProblem}", remedy);
         return true;
+    }
+
+    /// <summary>Checks the secure settings' plain variants that get their value from an ENV step, which is in the image too.</summary>
+    public static void CheckVariables(IEnumerable<Setting> written, IEnumerable<EffectiveSetting> effective, Findings findings)
+    {
+        var indirect = written.Where(setting => SecureVariant(setting.Name) is not null && setting.Values.All(NonSecretValue().IsMatch));
+        foreach (var (file, line, name, value) in effective.IntersectBy(indirect.Select(setting => setting.Name), each => each.Name))
+            ReportIfSecret(ImageKind.Elasticsearch, file, new(line, name, [value], ""), findings);
     }
 
     /// <summary>Warns of a secret that is commented out, because comments go into the image too.</summary>
@@ -85,10 +94,11 @@ internal static partial class SecretSettings
         return UrlCredentials().IsMatch(comment) ? "credentials in a URL" : null;
     }
 
-    private static string SecureVariant(string name)
+    /// <returns>Null if Elasticsearch has no secure setting in the place of this one.</returns>
+    private static string? SecureVariant(string name)
     {
         var lastPart = SuffixWithSecureVariant().Match(name);
-        return lastPart.Success ? name.Insert(lastPart.Index, "secure_") : "SETTING";
+        return lastPart.Success ? name.Insert(lastPart.Index, "secure_") : null;
     }
 
     private static bool HoldsSecret(string name, string value) =>
@@ -121,7 +131,10 @@ internal static partial class SecretSettings
     [GeneratedRegex(@"://[^/\s:@]+:[^/\s@$]+@")]
     private static partial Regex UrlCredentials();
 
-    [GeneratedRegex(@"(?<=^(xpack|reindex)\..*\.)\w*(password|passphrase)\z")]
+    [GeneratedRegex("""
+        (?<=^(xpack|reindex)\..*\.)\w*(password|passphrase)\z
+        |(?<=^xpack\.notification\.(slack|jira|pagerduty)\.account\.[^.]+\.)(url|user|service_api_key)\z
+        """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex SuffixWithSecureVariant();
 
     [GeneratedRegex(@"(^|\s)#.*")]
