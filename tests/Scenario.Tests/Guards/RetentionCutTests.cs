@@ -72,7 +72,7 @@ public sealed class RetentionCutTests : LabScenario
     [Theory]
     [InlineData(TemplateFile, "events*", 200, "week", true)]
     [InlineData(TemplateFile, "events*", 200, "year", false)]
-    [InlineData("cluster/index-templates/newer.json", "events*", 201, "week", true)]
+    [InlineData("cluster/index-templates/newer.json", "events", 201, "week", true)]
     [InlineData("cluster/index-templates/newer.json", "events-new*", 201, "week", false)]
     public async Task Template_WithAnotherPolicy_NeedsAConfirmationIfAnExistingStreamKeepsLess(
         string file, string pattern, int priority, string policy, bool isCut)
