@@ -19,7 +19,7 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
     private readonly Dictionary<string, List<SlotSpan>> _spans = [];
     private readonly List<HealthSpan> _health = [];
     private readonly Dictionary<string, DateTimeOffset> _added = [];
-    private readonly HashSet<string> _inASet = [];
+    private readonly HashSet<string> _restarted = [];
     private (string Rule, string Why, DateTimeOffset Since)? _waiting;
     private (HealthStatus Status, DateTimeOffset Since)? _status;
     private int _master = ClusterSnapshot.Nowhere;
@@ -37,6 +37,9 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
         var text = decision.Explain(observation, goal, policy);
         _entries.Add(new JournalEntry(observation.At, decision.Kind.ToString(), names, text));
         if (decision is { Kind: DecisionKind.Wait, Why: { } why }) _waiting = (why.Name, why.Text, observation.At);
+
+        // A stop that fails may still have reached ECS.
+        if (decision.Kind == DecisionKind.Stop) _restarted.UnionWith(names);
         if (decision.Kind is DecisionKind.Halt or DecisionKind.TurnBack)
         {
             foreach (var name in names) Enter(name, SlotActivity.Failed, observation.At);
@@ -68,7 +71,7 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
         foreach (var name in names)
         {
             if (adds) _added.TryAdd(name, now);
-            else if (next is not null) _inASet.Add(name);
+            else if (next is SlotActivity.Starting or SlotActivity.RollingBack) _restarted.Add(name);
 
             if (next is { } activity) Enter(name, activity, now);
             if (isOver) Leave(name, now);
@@ -86,10 +89,14 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
         EndHealth(ended);
         foreach (var name in _now.Keys.ToList()) Leave(name, ended);
         var services = result.Last.Ecs.Slots;
+        var touches = TouchesOf(result);
+
+        // A halt also names the slots that were to come next, and a prepared slot may never be stopped. Those kept serving.
+        HashSet<string> changed = [.. _restarted, .. _added.Keys, .. touches.Select(touch => result.Goal.Slots[touch.Slot].Name)];
         var slots = result.Goal.Slots.Select((slot, index) => new TimelineSlot(
             slot.Name,
             slot.Zone,
-            _spans.GetValueOrDefault(slot.Name) ?? [],
+            changed.Contains(slot.Name) ? _spans.GetValueOrDefault(slot.Name) ?? [] : [],
             index < services.Length ? HaltReason.RevisionName(services[index].TaskDefinition) : "")
         {
             Added = _added.TryGetValue(slot.Name, out var added) ? added : null,
@@ -98,12 +105,23 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
         var reason = result.End == RollEnd.Completed ? "" : result.Reason;
         return new RollTimeline(ended - result.Took, ended, Outcome(result), reason, [.. slots], _health, [], _waits)
         {
-            Sets = result.Record.LastSet,
+            Sets = touches.LastOrDefault().Set,
             Elections = _elections,
         };
     }
 
     public static string Outcome(RollResult result) => RollOutcome.Of(result);
+
+    /// <summary>Returns the roll's slots, without those of an open set that the roll halted before it stopped them.</summary>
+    internal List<SlotTouch> TouchesOf(RollResult result)
+    {
+        var record = result.Record;
+        if (record is not { Direction: RollDirection.Forward, OpenSet.IsEmpty: false }) return [.. record.Touched];
+
+        var view = new RollView(result.Last, result.Goal, result.Policy);
+        var unstopped = (record.OpenSet & (view.Outdated - view.Leaving)).Where(slot => !_restarted.Contains(view.NameOf(slot)));
+        return [.. record.Touched.Where(touch => !unstopped.Contains(touch.Slot))];
+    }
 
     private static double? Fraction(Observation observation, Goal goal, Policy policy)
     {
@@ -124,7 +142,7 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
         return forecast is { Source: not ForecastSource.Assumed } ? $"{forecast.Short} left" : null;
     }
 
-    private bool IsOnlyAdded(string slot) => _added.ContainsKey(slot) && !_inASet.Contains(slot);
+    private bool IsOnlyAdded(string slot) => _added.ContainsKey(slot) && !_restarted.Contains(slot);
 
     /// <summary>No later step is about a slot that was added, so its start ends when its node is seen in the cluster.</summary>
     private void EndStartsOfJoined(Observation observation, Goal goal)

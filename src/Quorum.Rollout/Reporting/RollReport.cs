@@ -31,6 +31,7 @@ public sealed record RollReport(
             var revision = HaltReason.RevisionName(service.TaskDefinition);
             return new ReportedSlot(slot.Name, slot.Zone, revision, slot.Version.ToString(), service.Task?.Digest ?? "");
         });
+        var touches = journal.TouchesOf(result);
         return new(
             RollJournal.Outcome(result),
             result.Reason,
@@ -39,8 +40,8 @@ public sealed record RollReport(
             started,
             Math.Round(result.Took.TotalSeconds, 3),
             // From the record: a run that goes on with a roll tells the whole of it.
-            [.. result.Record.Touched.GroupBy(touch => touch.Set).Select(set => (IReadOnlyList<string>)[.. set.Select(Name)])],
-            result.Goal.NamesOf(result.Record.TouchedSlots),
+            [.. touches.GroupBy(touch => touch.Set).Select(set => (IReadOnlyList<string>)[.. set.Select(Name)])],
+            result.Goal.NamesOf(SlotSet.Of(touches.Select(touch => touch.Slot))),
             result.Goal.NamesOf(result.Created),
             [.. result.Policy.SkipRules.Order(StringComparer.Ordinal)],
             [.. slots],
