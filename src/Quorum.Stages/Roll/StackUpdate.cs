@@ -22,6 +22,9 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class StackUpdate(StageContext context, IProgress<StageProgress> progress)
 {
+    /// <summary>True once something has changed that the current attempt's Pulumi commands do not know of.</summary>
+    private bool _hasChanged;
+
     /// <summary>
     /// True for the stack update of ProvisionInfra, which is recorded as part of the deployment. False for a later cleanup update, such as
     /// the update that deletes drained slots.
@@ -47,6 +50,11 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
                 outcome = outcome.Warn(warning) with { Result = StageResult.Changed };
             return result with { Outcome = outcome };
         }
+        catch (StackLockedException locked) when (IsPartOfDeployment && locked.StoppedFirstCommand && !_hasChanged)
+        {
+            await context.Journal.WithdrawStackAsync(cancellation);
+            throw;
+        }
         finally
         {
             cacheSuspension?.Dispose();
@@ -68,6 +76,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             }
             catch (StackException failure) when (deferredVolumes.TryAdd(failure))
             {
+                _hasChanged = true;
                 progress.Report(new(settings.Profile, "EBS cannot modify some volumes again yet; applying all other changes"));
                 return await UpdateAsync();
             }
@@ -129,6 +138,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         var changesTheBucket = plan.Any(step => step is { Operation: OperationType.Update, Type: AwsTypes.Bucket });
         if (!changesTheBucket || context.Settings.Infra.Tags.Count == 0) return;
 
+        _hasChanged = true;
         var count = await new Retagging(context.Aws, context.Settings, cancellation).RunAsync();
         progress.Report(new("tags", "set", Detail: $"on {Words.Count(count, "resource")} outside the stack"));
     }
@@ -147,17 +157,21 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
         if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: "sg-kibana" }))
         {
+            _hasChanged = true;
             progress.Report(new("kibana", "stopping"));
             await service.DeleteAsync(cancellation);
         }
         else if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: KibanaBalancer.TargetsName }))
         {
+            _hasChanged = true;
             progress.Report(new("kibana", "detaching from its load balancer"));
             await service.DetachFromTargetGroupAsync(KibanaBalancer.AwsName(context.Settings.Infra), cancellation);
         }
 
         if (context.Settings.Infra.Kibana && plan.Any(step => step is { Operation: OperationType.Delete, Type: AwsTypes.Subnet }))
         {
+            _hasChanged = true;
+
             // Move Kibana to its new subnets before an old subnet is deleted. An earlier update has already listed the new subnets in the
             // stack's outputs.
             var deployed = await context.CreateProvisionStage().FindOutputsAsync(context.Settings, cancellation);

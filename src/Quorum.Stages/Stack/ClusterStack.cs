@@ -24,6 +24,7 @@ internal sealed class ClusterStack : IDisposable
     private readonly IProgress<StageProgress> _progress;
     private AwsClients? _ownClients;
     private StackRecord? _record;
+    private int _writeCommands;
 
     private ClusterStack(StackAccess access, QuorumSettings settings, bool canWrite, IProgress<StageProgress> progress)
     {
@@ -166,10 +167,12 @@ internal sealed class ClusterStack : IDisposable
         await SaveRunsAsync([.. earlierRuns.TakeLast(MaxRecordedRuns - 1), thisRun]);
         try
         {
+            _writeCommands++;
             await command();
         }
         catch (StackLockedException locked)
         {
+            locked.StoppedFirstCommand = _writeCommands == 1;
             await SaveRunsAsync(earlierRuns);
 
             // Unlock the stack only if all of its locks were left by Quorum runs that have died. Pulumi cannot remove a single lock.

@@ -30,6 +30,11 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
     public Task FinishStackAsync(CancellationToken cancellation) =>
         store.RecordAsync(entry => entry.With(StepKind.Stack, StepState.Applied).With(StepKind.Slots, StepState.Planned), cancellation);
 
+    /// <summary>Records that the update of the stack was stopped before its first change.</summary>
+    public Task WithdrawStackAsync(CancellationToken cancellation) => store.StepOf(StepKind.Stack) is null
+        ? Task.CompletedTask
+        : store.RecordAsync(entry => entry.With(StepKind.Stack, StepState.Planned).With(StepKind.Volumes, StepState.Planned), cancellation);
+
     /// <param name="action">The words that follow each volume's name, such as "deleted".</param>
     public Task BeginVolumesAsync(IEnumerable<string> volumes, string action, CancellationToken cancellation)
     {

@@ -98,6 +98,9 @@ internal sealed class StackLockedException(string stack, string engineMessage, s
     $"The stack {stack} is locked by {(StackLock.FindAll(engineMessage) is [_, ..] all ? string.Join(" and ", all) : "another update")}.",
     $"Wait for that update to finish. If no update is running any more, remove all locks: {unlockCommand}")
 {
+    /// <summary>True if the lock stopped the first Pulumi command that could have changed the stack since it was opened.</summary>
+    public bool StoppedFirstCommand { get; set; }
+
     /// <summary>Returns true if every lock meets the condition. Returns false if the holder of any lock cannot be parsed.</summary>
     public bool AllLocksMatch(Func<StackLock, bool> predicate) =>
         engineMessage.Contains($"locked by {StackLock.FindAll(engineMessage).Count(predicate)} lock(s)", StringComparison.Ordinal);
