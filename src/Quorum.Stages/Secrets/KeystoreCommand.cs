@@ -6,6 +6,7 @@ using Quorum.Cluster.Security;
 using Quorum.Foundation;
 using Quorum.Images.Config;
 using Quorum.Images.Kibana;
+using Quorum.Input.Settings;
 using Quorum.Input.Text;
 using Quorum.Running;
 
@@ -19,6 +20,8 @@ internal sealed partial record KeystoreCommand(
 {
     /// <summary>The size of SSM's largest parameter.</summary>
     private const int MaxBytes = 8 << 10;
+
+    private const string DefaultClientConsent = "default-s3-client";
 
     public override Effect Effect => IsListing ? Effect.Reads : Effect.ChangesCluster;
 
@@ -56,6 +59,7 @@ internal sealed partial record KeystoreCommand(
     {
         if (IsListing) return await RunAsync(run);
 
+        RequireTaskRoleKept(run.Settings.Consent);
         var secrets = (await run.ClusterAsync()).Secrets;
         return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "remove" : "write")} {ParameterIn(secrets.Names)}").Warn(Warnings());
     }
@@ -67,16 +71,27 @@ internal sealed partial record KeystoreCommand(
     {
         if (KeystoreRemove || Kind == ImageKind.Kibana) yield break;
 
-        if (KeystoreSetting is "s3.client.default.access_key" or "s3.client.default.secret_key" or "s3.client.default.session_token")
-            yield return "credentials for the S3 client \"default\" replace the task role, so Quorum's snapshots fail unless these "
-                + "credentials can access Quorum's buckets. To access a bucket of your own, use a client name such as s3.client.other";
         if (!SecretSettings.IsSecureSetting(KeystoreSetting!))
             yield return $"Quorum does not know {KeystoreSetting} as a secure setting; "
                 + "check the name, because a node does not start with an unknown setting";
     }
 
+    private void RequireTaskRoleKept(Consent consent)
+    {
+        var isDefaultCredential =
+            KeystoreSetting is "s3.client.default.access_key" or "s3.client.default.secret_key" or "s3.client.default.session_token";
+        if (!isDefaultCredential || KeystoreRemove || consent.AllowsThisRun(DefaultClientConsent)) return;
+
+        throw new StageException(
+            "Nothing was stored, because credentials for the S3 client \"default\" replace the task role. "
+                + "Quorum's snapshots would fail unless these credentials can access Quorum's buckets.",
+            $"to access a bucket of your own, use another client name, such as s3.client.other{Path.GetExtension(KeystoreSetting)}\n"
+                + $"to take all snapshots with these credentials: {consent.CommandWithAllow([DefaultClientConsent])}");
+    }
+
     private async Task<StageOutcome> ChangeAsync(CommandRun run)
     {
+        RequireTaskRoleKept(run.Settings.Consent);
         var cluster = await run.ClusterAsync();
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
         var removals = new KeystoreRemovals(store, names);

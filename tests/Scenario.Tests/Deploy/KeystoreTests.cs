@@ -45,11 +45,25 @@ public sealed class KeystoreTests : LabScenario
     }
 
     [Theory]
-    [InlineData("s3.client.default.access_key", "replace the task role")]
-    [InlineData("s3.client.default.secret_key --dry-run", "replace the task role")]
-    [InlineData("my_plugin.token", "does not know my_plugin.token")]
-    public async Task Setting_ThatMayDoHarm_GetsAWarning(string setting, string warning) =>
-        Assert.Contains(warning, (await StoreAsync(setting)).Output);
+    [InlineData("s3.client.default.access_key")]
+    [InlineData("s3.client.default.secret_key --dry-run")]
+    [InlineData("s3.client.default.session_token")]
+    public async Task Credential_ThatReplacesTheTaskRole_IsRefusedUntilItIsAllowed(string setting)
+    {
+        Lab.Copy.Write("value", "a key");
+
+        var refused = await Lab.RunAsync($"Keystore --keystore-setting {setting} --keystore-file value");
+
+        Assert.False(refused.Succeeded, refused.Output);
+        Assert.Matches("(?s)replace the task role.*--allow default-s3-client", refused.Output);
+        Assert.DoesNotContain("s3.client.default", (await Lab.MustAsync("Keystore")).Output);
+        await Lab.MustAsync($"Keystore --keystore-setting {setting} --keystore-file value --allow default-s3-client");
+        await Lab.MustAsync($"Keystore --keystore-setting {setting} --keystore-remove");
+    }
+
+    [Fact]
+    public async Task Setting_ThatIsUnknown_GetsAWarning() =>
+        Assert.Contains("does not know my_plugin.token", (await StoreAsync("my_plugin.token")).Output);
 
     [Theory]
     [InlineData("FFFE61006200", "is UTF-16")]
