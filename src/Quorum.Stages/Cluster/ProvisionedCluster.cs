@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Quorum.Clients.Sharing;
 using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Security;
 using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
@@ -27,7 +28,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     internal StageContext Context => context;
 
     internal RollSite Site => LazyInitializer.EnsureInitialized(
-        ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, Connections.SlotsWithDnsAsync));
+        ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, context.Deployed, Connections.SlotsWithDnsAsync));
 
     internal SpotSlots Spot => new(context.Aws, Site.PresentGoal);
 

@@ -1,3 +1,4 @@
+using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
@@ -23,6 +24,13 @@ internal static class DesiredConfigurationExtensions
             var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
             var stored = await SecureSettings.ReadAsync(store, names, ElasticsearchVersion.Unknown, cancellation);
             return stored.Versions.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
+        }
+
+        /// <summary>Returns the stored secure settings that a deployment keeps off the nodes, because they were rolled back.</summary>
+        public async Task<Dictionary<string, long>> WithheldSecretsAsync(CancellationToken cancellation)
+        {
+            var rejected = (await context.Deployed.ReadAsync(cancellation)).SecretsToWithhold(context.Settings);
+            return rejected.Count == 0 ? [] : rejected.Intersect(await context.SecretVersionsAsync(cancellation)).ToDictionary();
         }
     }
 }

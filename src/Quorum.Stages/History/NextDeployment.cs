@@ -15,8 +15,10 @@ internal sealed record NextDeployment(
     /// True if Deploy must not update the nodes, because the checkout still contains the changes that Rollback reverted. <c>--allow
     /// rolled-back</c> overrides this.
     /// </summary>
-    public bool IsHeldBack =>
-        Rollback is { BlocksNodeUpdates: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
+    public bool IsHeldBack => Rollback is { BlocksNodeUpdates: true } && !IsAllowed;
+
+    /// <summary>The stored secure settings that stay off the nodes, with their versions.</summary>
+    public Dictionary<string, long> WithheldSecrets { get; init; } = [];
 
     /// <summary>
     /// True if running Rollback now would mark this checkout's node configuration as faulty ("rejected"). False if the configuration
@@ -27,9 +29,9 @@ internal sealed record NextDeployment(
         && Record.Deployed.NextRejection(removesSecrets: false)?.Bad.Content == ContentHash;
 
     public Advice OverrideAdvice =>
-        Wanted.Settings.Consent.CommandWithAllow([RollbackVerdict.ConsentName], Advice.Deploy with { OfThisCheckout = true });
+        Wanted.Settings.Consent.CommandWithAllow([Rejection.ConsentName], Advice.Deploy with { OfThisCheckout = true });
 
-    public HeldBackException? Refusal => IsHeldBack ? Rollback!.Refusal(Record.Deployed, OverrideAdvice) : null;
+    public HeldBackException? Refusal => IsHeldBack ? Rollback!.Refusal(Record.Deployed, OverrideAdvice) : RefusalForEndedRollbacks();
 
     public IEnumerable<string> Warnings
     {
@@ -38,12 +40,24 @@ internal sealed record NextDeployment(
             if (Record.History.Damage is { } damage) yield return damage;
             if (IsHeldBack) yield break;
 
-            var facts = new RollbackFacts(Record.Deployed, ContentHash, Nodes) { ManifestOf = Record.History.ManifestOf };
-            var previouslyRejected = facts.ReappliedChanges(Record.History.Rejections).Select(change => $"{change}");
+            var previouslyRejected = RecordedFacts.ReappliedChanges(Record.History.Rejections).Select(change => $"{change}");
             var reappliedText = Words.List((Rollback?.ReappliedChanges ?? []).Union(previouslyRejected), RollbackVerdict.MaxChangesNamed);
             if (reappliedText != "") yield return $"this deployment reapplies changes that were rolled back: {reappliedText}";
+
+            foreach (var (name, version) in WithheldSecrets)
+            {
+                var keystore = Advice.To("Keystore").With("--keystore-setting", name);
+                yield return $"the secure setting {name} stays off the nodes, because it was rolled back. "
+                    + $"To store the same value again, run {keystore.With("--keystore-version", version)}; "
+                    + $"to remove it, run {keystore.With("--keystore-remove")}";
+            }
         }
     }
+
+    /// <summary>The facts that the deployment history alone provides, without git or the secure settings.</summary>
+    public RollbackFacts RecordedFacts => new(Record.Deployed, ContentHash, Nodes) { ManifestOf = Record.History.ManifestOf };
+
+    private bool IsAllowed => Wanted.Settings.Consent.AllowsThisRun(Rejection.ConsentName);
 
     /// <summary>Compares the checkout with what is deployed. Uses the declared slots, even if they do not exist in AWS yet.</summary>
     /// <param name="tag">The tag of the checkout's image.</param>
@@ -55,12 +69,15 @@ internal sealed record NextDeployment(
     {
         var record = await context.Deployed.ReadRecordAsync(cancellation);
         var next = new NextDeployment(
-            record, context.Desired, context.Desired.ManifestForNodes(slots), ConfigurationHash.OfNodes(tag, slots), null);
+            record, context.Desired, context.Desired.ManifestForNodes(slots), ConfigurationHash.OfNodes(tag, slots), null)
+        {
+            WithheldSecrets = await context.WithheldSecretsAsync(cancellation),
+        };
         if (record.Deployed.Rejected is null) return next;
 
         var (deployed, history) = record;
         using var pastConfigurations = new PastConfigurations(context.Settings);
-        var facts = new RollbackFacts(deployed, next.ContentHash, next.Nodes)
+        var facts = next.RecordedFacts with
         {
             ManifestOf = part => pastConfigurations.ManifestOf(part, history, earlier => earlier.Nodes),
             StoredSecrets = deployed.RejectedSecrets is { Count: > 0 } ? await context.SecretVersionsAsync(cancellation) : [],
@@ -91,5 +108,18 @@ internal sealed record NextDeployment(
             where !change.Item.IsDerived
             select text.Describe(change);
         return StageException.Few([.. changes]);
+    }
+
+    /// <summary>A rollback ends with a revert, or when its hotfix appears to be abandoned. Its changes are no safer for that.</summary>
+    private HeldBackException? RefusalForEndedRollbacks()
+    {
+        var returning = Record.History.Rejections.SelectMany(rejection => RollbackVerdict.UncorrectedChanges(RecordedFacts, rejection));
+        var lines = string.Concat(returning.Select(change => $"\n  rolled back: {change}").Distinct());
+        if (lines == "" || IsAllowed) return null;
+
+        return new(
+            $"This checkout was not deployed, because it would bring back changes that were rolled back earlier:{lines}",
+            $"in the repository, revert or correct the change that is faulty, then {Advice.Rerun}\n"
+                + $"to deploy these changes after all: {OverrideAdvice}");
     }
 }

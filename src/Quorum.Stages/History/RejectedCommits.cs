@@ -27,7 +27,7 @@ internal sealed class RejectedCommits(NextDeployment next)
         if (_checkout.IsReachable(faulty.Id) && !_checkout.HeadContains(faulty.Id)) return true;
 
         // A hotfix that this clone lacks was either abandoned or not pushed yet. So that an abandoned one does not stay in effect forever,
-        // its rollback lasts only until the nodes' configuration next changes.
+        // its rollback lasts only until the nodes' configuration next changes. NextDeployment still refuses its changes after that.
         var isHotfix = faulty.MergeBase is not null || faulty.EditedCheckoutId is not null;
         return isHotfix && next.Record.ChangesTo(StepKind.Nodes, next.Nodes) is [];
     }
@@ -35,8 +35,7 @@ internal sealed class RejectedCommits(NextDeployment next)
     /// <summary>Searches by content, because a squash or a rebase gives the changes another commit id.</summary>
     private bool HasHadTheChanges(Rejection rejection, Divergence divergence)
     {
-        var facts = new RollbackFacts(next.Record.Deployed, next.ContentHash, next.Nodes) { ManifestOf = next.Record.History.ManifestOf };
-        if (facts.ChangesOf(rejection) is not [_, ..] changes) return false;
+        if (next.RecordedFacts.ChangesOf(rejection) is not [_, ..] changes) return false;
 
         using var pastConfigurations = new PastConfigurations(next.Wanted.Settings);
         var pastVersions = pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Nodes);

@@ -43,9 +43,6 @@ internal sealed record RollbackFacts(Deployed Deployed, string ContentHash, Mani
 /// <param name="OtherChanges">The checkout's other changes to the nodes.</param>
 internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<string> ReappliedChanges, IReadOnlyList<string> OtherChanges)
 {
-    /// <summary>The value of <c>--allow</c> that lets Deploy reapply changes that were rolled back.</summary>
-    public const string ConsentName = "rolled-back";
-
     public const int MaxChangesNamed = 10;
 
     public static RollbackVerdict Of(RollbackFacts facts)
@@ -53,11 +50,21 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
         var deployed = facts.Deployed;
         var reapplied = facts.ReappliedChanges(deployed.Rejections);
         var verdict = ForLastRollback(facts, reapplied);
-        return verdict with { BlocksNodeUpdates = verdict.BlocksNodeUpdates || deployed.Rejections.SkipLast(1).Any(IsReapplied) };
+        if (verdict.BlocksNodeUpdates || deployed.Rejections.SkipLast(1).Any(IsReapplied)) return verdict with { BlocksNodeUpdates = true };
+
+        // A correction brings back the other rejected changes, but no secure setting.
+        return verdict with { ReappliedChanges = Lines(reapplied) };
 
         bool IsReapplied(Rejection earlier) => facts.ChangesOf(earlier) is [_, ..] changes
             ? HasNoCorrection(facts, changes, reapplied)
             : facts.ContentHash == earlier.Bad.Content && facts.ContentHash != deployed.Nodes?.Content;
+    }
+
+    /// <summary>Lists the changes of one rollback that would return, unless the checkout corrects one of them.</summary>
+    public static List<Difference> UncorrectedChanges(RollbackFacts facts, Rejection rejection)
+    {
+        var reapplied = facts.ReappliedChanges([rejection]);
+        return HasNoCorrection(facts, facts.ChangesOf(rejection) ?? [], reapplied) ? reapplied : [];
     }
 
     /// <summary>
@@ -101,7 +108,7 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
 
         // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
         // secure setting, a different image, or a different Quorum release.
-        if (rejectedSecrets.Count > 0) return verdict with { BlocksNodeUpdates = secrets.Count == rejectedSecrets.Count };
+        if (rejection.IsOfSecretsOnly || secrets.Count < rejectedSecrets.Count) return verdict with { BlocksNodeUpdates = false };
         if (bad.Release == good?.Release) return verdict with { BlocksNodeUpdates = contentHash == bad.Content };
         return bad.Release == QuorumRelease.Current
             ? verdict with { ReappliedChanges = [$"the update to Quorum {bad.Release}"] }

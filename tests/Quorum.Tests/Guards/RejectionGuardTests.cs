@@ -48,13 +48,14 @@ public sealed class RejectionGuardTests
         Assert.True(BlocksUpdates("0", "0", new Rejection(Part("0"), Part("0") with { Content = "older image" })));
 
     [Theory]
-    [InlineData(2, true)]
-    [InlineData(3, false)]
-    public void Rollback_OfASecret_HoldsUntilItHasANewVersion(long storedVersion, bool blocksUpdates)
+    [InlineData("older image", 2, true)]
+    [InlineData("older image", 3, false)]
+    [InlineData("0", 2, false)]
+    public void Rollback_OfASecret_HoldsOnlyAnImageThatCameWithIt(string goodContent, long storedVersion, bool blocksUpdates)
     {
         var deployed = new Deployed
         {
-            Rejections = [new(Part("0"), Part("0"))],
+            Rejections = [new(Part("0"), Part("0") with { Content = goodContent })],
             RejectedSecrets = new Dictionary<string, long> { ["key"] = 2 },
         };
         var facts = FactsOf(deployed, "0") with { StoredSecrets = new Dictionary<string, long> { ["key"] = storedVersion } };
@@ -70,6 +71,27 @@ public sealed class RejectionGuardTests
         Assert.NotNull(verdict.Refusal(new(), Advice.Deploy));
         Assert.Null((verdict with { BlocksNodeUpdates = false }).Refusal(new(), Advice.Deploy));
         Assert.Null((verdict with { OtherChanges = [] }).Refusal(new(), Advice.Deploy));
+    }
+
+    [Theory]
+    [InlineData("11", null, true)]
+    [InlineData("10", null, false)]
+    [InlineData("12", null, false)]
+    [InlineData("11", "10", true)]
+    [InlineData("11", "11", false)]
+    public void EndedRollback_HoldsItsUncorrectedChangesUnlessTheyWereDeployedSince(string wanted, string? deployedSince, bool holds)
+    {
+        var rollback = new DeploymentStep(StepKind.Rollback, StepState.Applied) { Rejection = new(Part("11"), Part("00")) };
+        var since = new DeploymentStep(StepKind.Nodes, StepState.Applied) { Part = Part(deployedSince) };
+        var failedRetry = new DeploymentStep(StepKind.Nodes, StepState.Undone) { Part = Part("11") };
+        var history = new DeploymentHistory
+        {
+            Entries = [.. new[] { rollback, since, failedRetry }.Select(step => new HistoryEntry().With(step))],
+            Manifests = ((string[])["00", "10", "11"]).ToDictionary(digits => digits, digits => ManifestOf(digits).ToStored()),
+        };
+        var facts = FactsOf(new() { Nodes = Part("00") }, wanted);
+
+        Assert.Equal(holds, history.Rejections.Any(rejection => RollbackVerdict.UncorrectedChanges(facts, rejection) is not []));
     }
 
     [Fact]

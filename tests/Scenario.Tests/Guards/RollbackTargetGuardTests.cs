@@ -112,14 +112,14 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     public async Task Rollback_InEffect_KnowsWhatIsUnfinishedAndRefusesNewChanges()
     {
         var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
-        Lab.SetInfraOption("allow", RollbackVerdict.ConsentName);
+        Lab.SetInfraOption("allow", Rejection.ConsentName);
         var next = new NextDeployment(new(new(), new()), new(Lab.Settings), Manifest.Empty, "bad", new(true, ["old"], ["new"]));
 
         Assert.True(IsUnfinished(NodeChangeState.RollingBack));
         Assert.True(IsUnfinished(NodeChangeState.Partial));
         Assert.False(IsUnfinished(NodeChangeState.Finished));
         Assert.False((next with { Rollback = null }).IsHeldBack);
-        Assert.False((next with { Wanted = new(SettingsAllowing(RollbackVerdict.ConsentName)) }).IsHeldBack);
+        Assert.False((next with { Wanted = new(SettingsAllowing(Rejection.ConsentName)) }).IsHeldBack);
         await Assert.ThrowsAsync<HeldBackException>(() => new RollbackInEffect(next, cluster).RollAsync(NewRun(), "any"));
         Assert.Empty(await BlockedSlotChanges.ReadAsync(Context, [.. PlannedNode.Of(Context.Settings.Infra.Slots)], Lab.Cancellation));
 

@@ -130,7 +130,7 @@ public sealed class RollbackTests : LabScenario
         await Lab.AdvanceTimeAsync(TimeSpan.FromDays(days));
         await Lab.MustAsync(command);
 
-        await Lab.MustAsync("Rollback");
+        await Lab.MustAsync($"Rollback --confirm {Lab.ClusterName}");
         await Lab.MustAsync("Restart --slot-to-restart es-a1");
         var tasks = await Lab.TasksAsync();
         await Lab.MustAsync("Rollback");
@@ -148,7 +148,7 @@ public sealed class RollbackTests : LabScenario
         await DeployAsync(MakeBadChange);
         await DeployAsync(() => Lab.Set("SlotInstanceType", "m6i.large"));
 
-        await Lab.MustAsync("Rollback");
+        await Lab.MustAsync($"Rollback --confirm {Lab.ClusterName}");
 
         Assert.Equal(goodDigest, await ImageDigestAsync());
     }
@@ -251,7 +251,7 @@ public sealed class RollbackTests : LabScenario
         Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
         await Lab.SendAsync("DELETE", "/single");
 
-        await Lab.MustAsync("Rollback");
+        await Lab.MustAsync($"Rollback --confirm {Lab.ClusterName}");
 
         Assert.Equal(goodDigest, await ImageDigestAsync());
     }

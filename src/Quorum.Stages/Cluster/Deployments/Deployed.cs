@@ -46,7 +46,10 @@ internal sealed record Deployed
     /// <summary>What users have rolled back since the last good deployment, oldest first.</summary>
     public IReadOnlyList<Rejection> Rejections { get; init; } = [];
 
-    /// <summary>The versions of the secure settings that a rollback removed from the nodes. Null if they are unknown.</summary>
+    /// <summary>
+    /// The versions of the secure settings that a rollback removed from the nodes. They stay rejected after the rollback has ended. During
+    /// a rollback, null means that they are unknown.
+    /// </summary>
     public IReadOnlyDictionary<string, long>? RejectedSecrets { get; init; }
 
     /// <summary>The versions of secure settings that Rollback has advised replacing, and therefore never advises restoring.</summary>
@@ -100,6 +103,12 @@ internal sealed record Deployed
 
     /// <summary>Returns true if the definitions with this hash are deployed, and no later deployment has changed logins.</summary>
     public bool HasDefinitions(string hash) => Logins is null && Definitions?.Content == hash;
+
+    /// <summary>Returns the versions of secure settings that this run must keep off the nodes.</summary>
+    public IReadOnlyDictionary<string, long> SecretsToWithhold(QuorumSettings settings) =>
+        RejectedSecrets is { Count: > 0 } && !settings.Consent.AllowsThisRun(Rejection.ConsentName)
+            ? RejectedSecrets
+            : ImmutableDictionary<string, long>.Empty;
 
     /// <summary>Returns the id of the manifest that a step of this kind would replace.</summary>
     public string? ManifestOf(StepKind kind) => kind switch

@@ -17,9 +17,9 @@ internal sealed record DeploymentHistory
     /// <summary>The entries that History lists, oldest first.</summary>
     public IReadOnlyList<HistoryEntry> Deployments => [.. Entries.Where(entry => entry.IsListed)];
 
-    /// <summary>Every rejection that is still on the list, even if it is no longer in effect.</summary>
+    /// <summary>The rejections on the list whose changes were not deployed again, even if their rollbacks have ended.</summary>
     public IEnumerable<Rejection> Rejections => Entries.SelectMany(
-        entry => entry.StepOf(StepKind.Rollback)?.Rejection is { } rejection ? [rejection] : entry.Rebuilt?.Rejections ?? []);
+        (entry, index) => RejectionsOf(entry).Where(rejection => !Entries.Skip(index + 1).Any(later => Reapplies(later, rejection))));
 
     /// <summary>Returns the settings and files that were deployed to one part of the cluster, such as its stack or its nodes.</summary>
     /// <returns>Null if a Quorum release before 1.4.0 deployed that part, or if the deployment history was lost.</returns>
@@ -56,4 +56,11 @@ internal sealed record DeploymentHistory
         var used = Manifests.Where(manifest => text.Contains(manifest.Key, StringComparison.Ordinal));
         return this with { Entries = kept, Manifests = used.ToDictionary() };
     }
+
+    private static IReadOnlyList<Rejection> RejectionsOf(HistoryEntry entry) =>
+        entry.StepOf(StepKind.Rollback)?.Rejection is { } rejection ? [rejection] : entry.Rebuilt?.Rejections ?? [];
+
+    private bool Reapplies(HistoryEntry entry, Rejection rejection) => entry.StepOf(StepKind.Nodes) is { State: StepState.Applied } step
+        && (ManifestOf(rejection.Good), ManifestOf(rejection.Bad), ManifestOf(step.Part)) is ({ } good, { } bad, { } deployed)
+        && NodeItems.ReversibleChanges(good, bad).TrueForAll(change => deployed[change.Item] == change.To);
 }

@@ -82,7 +82,7 @@ internal static class HistoryReplay
             Tried = null,
             LastChange = change is null ? null : CompleteChange(change, step, number),
             Rejections = step.KeepsEarlier ? state.Rejections : [],
-            RejectedSecrets = step.KeepsEarlier ? state.RejectedSecrets : null,
+            RejectedSecrets = step.RejectedSecrets ?? (step.KeepsEarlier ? state.RejectedSecrets : null),
             KeptVersions = null,
         };
     }

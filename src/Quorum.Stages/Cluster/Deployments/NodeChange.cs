@@ -58,8 +58,15 @@ internal sealed record NodeChange
 /// <summary>A node configuration that a user has rolled back, and the configuration that the nodes returned to.</summary>
 internal sealed record Rejection(DeployedPart Bad, DeployedPart? Good = null)
 {
+    /// <summary>The value of <c>--allow</c> that lets Deploy reapply changes that were rolled back.</summary>
+    public const string ConsentName = "rolled-back";
+
     /// <summary>The configurations of the unfinished attempts that were rolled back with it.</summary>
     public IReadOnlyList<DeployedPart> EarlierAttempts { get; init; } = [];
+
+    /// <summary>True if git has nothing to revert. A rejected secure setting stays off the nodes even after the rollback ends.</summary>
+    [JsonIgnore]
+    public bool IsOfSecretsOnly => Bad.Content == Good?.Content;
 }
 
 /// <summary>What the slots ran before a roll changed the nodes.</summary>

@@ -2,6 +2,7 @@ using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Sharing;
+using Quorum.Cluster.Deployments;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
@@ -17,7 +18,7 @@ namespace Quorum.Cluster.Slots;
 /// <summary>What a roll needs from AWS: where the slots are, and which revision each should have.</summary>
 /// <param name="getSlotsWithDns">Gives the slots whose names may be looked up.</param>
 internal sealed class RollSite(
-    AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock,
+    AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock, DeployedStore deployed,
     Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> getSlotsWithDns)
 {
     private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
@@ -91,8 +92,13 @@ internal sealed class RollSite(
         return changed;
     }
 
-    private Task<SecureSettings> KeystoreAsync(ElasticsearchVersion version, CancellationToken cancellation) =>
-        SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), new(infra.ParameterPath, infra.ClusterName), version, cancellation);
+    private async Task<SecureSettings> KeystoreAsync(ElasticsearchVersion version, CancellationToken cancellation)
+    {
+        var names = new SecretNames(infra.ParameterPath, infra.ClusterName);
+        var stored = await SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), names, version, cancellation);
+        var withheld = (await deployed.ReadAsync(cancellation)).SecretsToWithhold(settings);
+        return new(stored.Versions.Except(withheld).ToDictionary());
+    }
 
     /// <summary>A goal that changes nothing, for observing the cluster.</summary>
     public Goal PresentGoal { get; } = new(

@@ -19,7 +19,12 @@ internal sealed class RollRecorder(ProvisionedCluster cluster)
     public async Task<StageRun<RolledCluster>> RecordAsync(
         NextDeployment next, Func<Task<StageRun<RolledCluster>>> roll, CancellationToken cancellation)
     {
+        if (next.Refusal is { } refusal) throw refusal;
+
         var deployed = next.Record.Deployed;
+        if (deployed is { Rejected: not null, RejectedSecrets: null }) await new RunningRevisions(cluster).RejectSecretsAsync(cancellation);
+
+        var withheld = await cluster.Context.WithheldSecretsAsync(cancellation);
         var causes = deployed.Nodes?.Release is { } release && release != QuorumRelease.Current
             ? [$"Quorum {release} → {QuorumRelease.Current}"]
             : RestartCause.Of(next);
@@ -32,6 +37,7 @@ internal sealed class RollRecorder(ProvisionedCluster cluster)
             State = StepState.Planned,
             Actions = causes is [] ? null : causes,
             KeepsEarlier = next.Rollback is { BlocksNodeUpdates: false } && new RejectedCommits(next).MayReturn(),
+            RejectedSecrets = withheld.Count > 0 || deployed.RejectedSecrets is { Count: > 0 } ? withheld : null,
         };
         return await RecordAsync([SlotsStep(next), nodes], roll, cancellation);
     }

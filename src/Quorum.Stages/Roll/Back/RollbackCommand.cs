@@ -15,14 +15,16 @@ namespace Quorum.Roll.Back;
 /// Rollback twice has the same result as running it once. The rollback stays in effect until a later deployment replaces it.
 /// </summary>
 /// <param name="EcsAlone">Continues even if Elasticsearch does not respond. Use it only for a cluster that is down.</param>
-/// <param name="Confirm">The cluster's name, which skips the question about later deployments.</param>
+/// <param name="Confirm">The cluster's name, which lets the rollback proceed although a later deployment may be faulty.</param>
 internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    private static Remedy RevertAdvice => $"to undo a later deployment, revert its commit and deploy; see {Advice.Docs("wrong-deploy")}";
+
     public override async Task AskAsync(CommandRun run)
     {
-        if (!run.Output.IsAtATerminal || Confirm == run.Settings.ClusterName) return;
+        if (!run.Output.IsAtATerminal || IsConfirmed(run)) return;
 
         var deployed = await run.Context.Deployed.ReadAsync(run.Cancellation);
         var unfinished = await RollbackRun.FindUnfinishedDeploymentAsync(run.Context, run.Cancellation);
@@ -36,9 +38,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         var reply = run.Output.Ask($"Roll back {rollback.Notice.DeploymentName} anyway? [y/N] ");
         if (reply?.Trim().ToLowerInvariant() is not ("y" or "yes"))
-            throw new StageException(
-                "Nothing was rolled back, because you did not confirm.",
-                $"to undo a later deployment, revert its commit and deploy; see {Advice.Docs("wrong-deploy")}");
+            throw new StageException("Nothing was rolled back, because you did not confirm.", RevertAdvice);
 
         run.Results.Store(new Confirmation(lines));
         run.Context.Facts.Discard();
@@ -55,6 +55,10 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         var rollback = await ReadAsync(run, cluster);
         Announce(run, rollback);
+        if (rollback.IsTargetAmbiguous && !IsConfirmed(run))
+            throw new StageException(
+                $"Nothing was rolled back, because {rollback.Notice.Ambiguity}.",
+                RevertAdvice.Then($"to roll back {rollback.Notice.DeploymentName} anyway: {run.Settings.Consent.CommandWithConfirm}"));
 
         // Print this advice before the roll, because a wrong secure setting may stop a node from starting and halt the roll.
         foreach (var line in rollback.RestoreSecretsAdvice) run.Output.Say($"Secure settings keep their current values; {line}");
@@ -70,10 +74,13 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
                 .Advising(rollback.Notice.NotUndoneAdvice("did not"));
         }
 
-        outcome = outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
-            ? "the next Deploy would apply the rolled-back change again: revert it in the repository first"
-            : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are, "
-                + "so that the faulty change cannot return");
+        outcome = (await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejections switch
+        {
+            [] => outcome.Advising("the next Deploy would apply the rolled-back change again: revert it in the repository first"),
+            [{ IsOfSecretsOnly: true }] => outcome,
+            _ => outcome.Advising("revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are, "
+                + "so that the faulty change cannot return"),
+        };
         return outcome.Advising(rollback.Notice.NotUndoneAdvice("did not"));
     }
 
@@ -100,15 +107,20 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         var summary =
             $"would roll back {rollback.Notice.DeploymentName} on {Words.List(rollback.RemainingSlots(), none: "the stopped slots")}";
-        return WithSecretsAdvice(StageOutcome.Planned(Name, summary, ("Steps", text)), rollback).Advising(notUndoneAdvice);
+        var outcome = WithSecretsAdvice(StageOutcome.Planned(Name, summary, ("Steps", text)), rollback).Advising(notUndoneAdvice);
+        if (!rollback.IsTargetAmbiguous || IsConfirmed(run)) return outcome;
+
+        var confirmedCommand = Advice.Rollback.With("--confirm", run.Settings.ClusterName);
+        return outcome.Advising($"{rollback.Notice.Ambiguity}; to roll back anyway, confirm it: {confirmedCommand}");
     }
+
+    private bool IsConfirmed(CommandRun run) => run.Results.Of<Confirmation>() is not null || run.Settings.Consent.ConfirmsThisRun(Confirm);
 
     private static void Announce(CommandRun run, RollbackRun rollback)
     {
         if (run.Results.Of<Confirmation>() is not { } confirmed)
         {
             foreach (var line in rollback.Announcement()) run.Output.Say(line);
-            if (rollback.IsTargetAmbiguous) run.Output.Say($"warning: {rollback.Notice.AmbiguityWarning}");
             return;
         }
 

@@ -19,10 +19,9 @@ internal sealed class RollbackNotice(DeploymentRecord record, WorkRecord? unfini
     public bool IsTargetAmbiguous =>
         _change is { Later: not [], State: NodeChangeState.Finished or NodeChangeState.Partial } || UnlistedDeployment is not null;
 
-    public string AmbiguityWarning =>
+    public string Ambiguity =>
         $"the fault may be in a later deployment ({UnlistedDeployment?.Origin ?? string.Join(", ", _change.Later)}), "
-        + "which Rollback cannot undo. "
-        + $"If so, revert that deployment's commit instead of rolling back {DeploymentName}";
+        + "which Rollback cannot undo";
 
     /// <summary>A later deployment that stopped too early to get an entry in the history, for example while it pushed its image.</summary>
     private WorkRecord? UnlistedDeployment =>

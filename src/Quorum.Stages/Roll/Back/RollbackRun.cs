@@ -36,9 +36,7 @@ internal sealed class RollbackRun(
             name => $"the secure setting {name} keeps its current value: "
                 + $"Rollback never restores an old secret, because an old secret could be compromised"),
         .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} was added by the rolled-back deployment, "
-            + "so it is removed from the nodes, but not from SSM. It returns if you store it again, or if you deploy a commit "
-            + "without the rolled-back changes, such as a revert. To remove it permanently, run "
-            + $"{Advice.To("Keystore").With("--keystore-setting", name).With("--keystore-remove")}"),
+            + "so it is removed from the nodes, but not from SSM. It stays off the nodes until you store it again"),
         .. plan.RemovedSecrets.Select(name => $"the secure setting {name} was removed, and the rollback does not restore it"),
     ];
 

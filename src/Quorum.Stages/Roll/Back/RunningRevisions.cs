@@ -78,9 +78,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     {
         if ((await Store.ReadAsync(cancellation)).Rejected is null) return goal;
 
-        var rejected = await RejectedSecretsAsync(cancellation);
-        await cluster.Context.Journal.RejectSecretsAsync(rejected, cancellation);
-
+        var rejected = await RejectSecretsAsync(cancellation);
         var secrets = (await cluster.Context.SecretVersionsAsync(cancellation)).Except(rejected).ToList();
         var currentRevisions = await _revisions.ReadCurrentAsync(cancellation);
         var targetRevisions = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
@@ -93,6 +91,14 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         }
 
         return await _revisions.GoalAsync(goal, targets, register: true, cancellation);
+    }
+
+    /// <summary>Records and returns the secure settings that the rollback in effect has removed from the nodes.</summary>
+    public async Task<IReadOnlyDictionary<string, long>> RejectSecretsAsync(CancellationToken cancellation)
+    {
+        var rejected = await RejectedSecretsAsync(cancellation);
+        await cluster.Context.Journal.RejectSecretsAsync(rejected, cancellation);
+        return rejected;
     }
 
     /// <summary>Returns the secure settings that would be added, changed or removed on each slot while a rollback is in effect.</summary>

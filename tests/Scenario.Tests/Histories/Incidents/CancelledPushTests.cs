@@ -3,7 +3,7 @@ namespace Quorum.Scenarios.Histories.Incidents;
 /// <summary>Tests that Rollback does not silently undo a good deployment after a wrong push was cancelled.</summary>
 public sealed class CancelledPushTests : IncidentScenario
 {
-    private const string Warning = "warning: the fault may be in a later deployment";
+    private const string Doubt = "the fault may be in a later deployment";
 
     [Theory]
     [InlineData("/manifests/")]
@@ -21,23 +21,23 @@ public sealed class CancelledPushTests : IncidentScenario
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Rollback_InAScript_WarnsAndContinues()
+    public async Task Rollback_InAScript_IsRefused()
     {
         await Team.PushAsync(LengthenTheQueue);
         await Team.CancelDeployAfterAsync("RegisterTaskDefinition");
 
-        Assert.Contains($"{Warning} (5)", await OutputOfAsync("Rollback"));
-        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
+        Assert.Contains($"{Doubt} (5)", (await Lab.FailureOfAsync("Rollback")).Summary);
+        Assert.Equal("70mb", await ActualValueAsync(Aspect.Recovery));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Rollback_OfAPushThatWasCancelledAfterItsLastSlot_DoesNotWarn()
+    public async Task Rollback_OfAPushThatWasCancelledAfterItsLastSlot_NeedsNoConfirmation()
     {
         await Team.PushAsync((Action)LengthenTheQueue + (() => Team.SetRetention(days: 30)));
         await Team.CancelDeployAfterAsync("_ilm/policy/shop");
 
         Assert.Equal("20000", await ActualValueAsync(Aspect.Queue));
-        Assert.DoesNotContain(Warning, await OutputOfAsync("Rollback --dry-run"));
+        Assert.DoesNotContain(Doubt, await OutputOfAsync("Rollback --dry-run"));
     }
 }

@@ -48,7 +48,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
         await DeployAsync(() => Team.SetRetention(days: 1));
         await DropTheEntriesAsync();
 
-        var rollback = await OutputOfAsync("Rollback");
+        var rollback = await OutputOfAsync($"Rollback {Confirm}");
         await DropTheEntriesAsync();
 
         Assert.Matches(@"(?s)\n4 .*cannot undo these later deployments:\n5 .*did not undo[^\n]*policy shop", rollback);

@@ -36,15 +36,18 @@ public sealed class DuringARollbackTests : IncidentScenario
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Value_RejectedBeforeTheLastGoodDeployment_IsDeployedWithAWarning()
+    public async Task Value_RejectedBeforeTheLastGoodDeployment_IsRefusedUntilItWasAllowedOnce()
     {
         await DeployAsync(() => Lab.RemoveNodeSetting($"{Aspect.Recovery}"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
 
-        var output = await DeployAsync(() => Lab.ConfigureRecovery("70mb"));
+        await AssertRefusedEarlyAsync($"rolled back: {Aspect.Recovery}");
 
+        await Lab.MustAsync("Deploy --allow rolled-back");
         Assert.Equal("70mb", await ActualValueAsync(Aspect.Recovery));
-        Assert.Matches($"warning: .*reapplies.*{Aspect.Recovery}", output);
-        Assert.DoesNotContain("reapplies", await DeployAsync());
+        await DeployAsync(() => Lab.ConfigureRecovery("80mb"));
+        await DeployAsync(() => Lab.ConfigureRecovery("70mb"));
+        Assert.Equal("70mb", await ActualValueAsync(Aspect.Recovery));
     }
 
     [Fact]

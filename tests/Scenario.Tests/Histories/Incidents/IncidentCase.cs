@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Models.Kernel;
+using Quorum.Roll.Points;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Histories.Incidents;
@@ -7,7 +8,7 @@ namespace Quorum.Scenarios.Histories.Incidents;
 /// <summary>
 /// Generates wrong pushes, cancelled pushes and hotfixes, and lets an operator undo them as <c>wrong-deploy.md</c> says. After each
 /// command, the output of History and Status is compared with the actual cluster, every heap must fit its task, and no node may have a
-/// value that was rolled back.
+/// value or a secure setting that was rolled back.
 /// </summary>
 internal sealed class IncidentCase(Lab lab, SeededRandom random)
 {
@@ -16,6 +17,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
     private readonly SimulatedTeam _team = new(lab);
     private readonly TaskHeaps _heaps = new(lab);
     private readonly List<KeyValuePair<Aspect, string>> _rejectedValues = [];
+    private readonly HashSet<string> _rejectedSecrets = [];
     private readonly Dictionary<string, Dictionary<Aspect, string>> _declaredByCommit = [];
 
     /// <summary>The aspects whose last change History has not confirmed.</summary>
@@ -49,6 +51,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
     {
         var goodValues = DeclaredValues;
         var breaksConfig = OneIn(3);
+        if (OneIn(2)) await StoreASecretAsync();
         await PushAsync(SomeAspects(), breaksConfig);
         var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
         Require(deployment.Succeeded != breaksConfig, "the deployment had an unexpected result");
@@ -74,7 +77,9 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         var hotfixValues = new Dictionary<Aspect, string>(goodValues);
         lab.Git("switch", "--create", "hotfix");
         hotfixValues[Aspect.Queue] = ChangeAspect(Aspect.Queue, goodValues[Aspect.Queue]);
-        if (OneIn(2)) lab.Set("NodeGroups", """{"data":{"Heap":"1g"}}""");
+        Action hotfix = () => lab.SetNodeSetting($"{Aspect.Queue}: {hotfixValues[Aspect.Queue]}");
+        if (OneIn(2)) hotfix += () => lab.Set("NodeGroups", """{"data":{"Heap":"1g"}}""");
+        hotfix();
         _declaredByCommit[lab.Commit("Fix it")[..8]] = hotfixValues;
         Require((await CheckAsync(await lab.RunAsync("Deploy"))).Succeeded, "the hotfix was not deployed");
         await RollBackAsync(goodValues);
@@ -82,15 +87,41 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         _declaredByCommit[(await _team.PushAsync())[..8]] = goodValues;
         await DeployAsync();
 
-        var isAbandoned = OneIn(3);
+        var isAbandoned = OneIn(2);
         if (!isAbandoned) lab.Git("merge", "--no-commit", OneIn(2) ? "--squash" : "--no-ff", "hotfix");
         if (!isAbandoned) _declaredByCommit[lab.Commit("Merge the hotfix")[..8]] = hotfixValues;
         _team.DeleteBranch("hotfix");
-        if (isAbandoned) return;
+        if (isAbandoned)
+        {
+            await MergeLateAsync(hotfix, hotfixValues[Aspect.Queue]);
+            return;
+        }
 
         Require((await CheckAsync(await _team.RunInJobAsync("Deploy"))).Succeeded, "the merge of the hotfix was refused");
         await RevertAsync(goodValues);
     }
+
+    /// <summary>Merges a hotfix that appeared to be abandoned, after another change of the nodes has ended its rollback.</summary>
+    private async Task MergeLateAsync(Action hotfix, string queue)
+    {
+        await PushAsync([Aspect.Recovery]);
+        await DeployAsync();
+
+        var goodValues = DeclaredValues;
+        _declaredByCommit[(await _team.PushAsync(hotfix))[..8]] = new(goodValues) { [Aspect.Queue] = queue };
+        Require(!(await CheckAsync(await _team.RunInJobAsync("Deploy"))).Succeeded, "the late merge of the hotfix was not refused");
+        await RevertAsync(goodValues);
+    }
+
+    private Task<LabRun> StoreASecretAsync()
+    {
+        var setting = $"xpack.notification.slack.account.team{++_changeCount}.secure_url";
+        lab.Copy.Write(".nuke/temp/secret.txt", "the-wrong-value");
+        return lab.MustAsync($"Keystore --keystore-setting {setting} --keystore-file .nuke/temp/secret.txt");
+    }
+
+    private Task<HashSet<string>> SecretsOnTheNodesAsync() => lab.OnClusterAsync(async cluster =>
+        (await new RevisionStore(cluster).ReadCurrentAsync(lab.Cancellation)).Values.SelectMany(each => each.Secrets.Keys).ToHashSet());
 
     private async Task RevertAsync(Dictionary<Aspect, string> goodValues)
     {
@@ -117,11 +148,16 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
             return;
         }
 
+        var needsConfirmation = dryRun.Output.Contains("cannot undo these later");
+        if (needsConfirmation) Require(!(await CheckAsync(await lab.RunAsync("Rollback"))).Succeeded, "Rollback did not ask for --confirm");
+
         // The runbook skips Rollback if the dry run lists the faulty commit as a later deployment.
         if (Regex.IsMatch(dryRun.Output, $"(?s)cannot undo these later.*{_team.Head[..8]}")) return;
 
         var before = _actual;
-        var rollback = await CheckAsync(await lab.RunAsync("Rollback"));
+        var secretsBefore = await SecretsOnTheNodesAsync();
+        var rollback = await CheckAsync(await lab.RunAsync(needsConfirmation ? $"Rollback {IncidentScenario.Confirm}" : "Rollback"));
+        _rejectedSecrets.UnionWith(secretsBefore.Except(await SecretsOnTheNodesAsync()));
         _rejectedValues.AddRange(before.Except(_actual).Where(value => Aspect.NodeAspects.Contains(value.Key)));
         Require(rollback.Succeeded, "Rollback failed");
         var notUndone = Regex.Match(rollback.Output, "did not undo.*").Value;
@@ -147,6 +183,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         await _heaps.RequireAllFitAsync();
         foreach (var (aspect, value) in _rejectedValues)
             Require(!_actual[aspect].Split('+').Contains(value), $"the rejected value '{value}' of {aspect} has returned");
+        Require(!_rejectedSecrets.Overlaps(await SecretsOnTheNodesAsync()), "a rejected secure setting has returned");
 
         await CheckHistoryAsync(changed: DifferingAspects(before));
         await CheckStatusAsync();

@@ -31,23 +31,46 @@ public sealed class RollbackPromptTests : IncidentScenario
     }
 
     [Theory]
-    [InlineData("Rollback", false)]
-    [InlineData($"Rollback {Confirm}", true)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Rollback_InAScriptOrConfirmed_WarnsAndContinues(string command, bool isAtATerminal)
+    [InlineData("Rollback", null)]
+    [InlineData("Rollback --ecs-alone", null)]
+    [InlineData($"Rollback {Confirm}-2", null)]
+    [InlineData("Rollback", Lab.ClusterName)]
+    public async Task Rollback_InAScript_IsRefusedAndNamesTheConfirmation(string command, string? confirmInAFile)
     {
-        var run = await RunAsync(command, reply: "n", isAtATerminal);
+        if (confirmInAFile is not null) Lab.Set("Confirm", confirmInAFile);
 
+        var refused = await RunAsync(command, reply: "y", isAtATerminal: false);
+
+        Assert.False(refused.Succeeded, refused.Output);
+        Assert.Matches($@"(?s)the fault may be in a later deployment \(5\).*Rollback.* {Confirm}\s", refused.Output);
+        Assert.Equal("70mb", await ActualValueAsync(Aspect.Recovery));
+        Assert.DoesNotContain("rollback of", await OutputOfAsync("History"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Rollback_ConfirmedAsTheRefusalSays_AsksNothingAndRollsBack(bool isAtATerminal)
+    {
+        var advice = PrintedAdvice.AllCommands((await Lab.RunAsync("Rollback")).Output).Single(words => words.Contains("--confirm"));
+
+        var run = await RunAsync(string.Join(' ', advice), reply: "n", isAtATerminal);
+
+        Assert.True(run.Succeeded, run.Output);
         Assert.Empty(_questions);
-        Assert.Contains("warning: the fault may be in a later deployment (5)", run.Output);
         Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
     }
+
+    [Fact]
+    public async Task DryRun_WithoutTheConfirmation_SucceedsAndNamesIt() =>
+        Assert.Matches($"(?s)would roll back deployment 4.*Rollback {Confirm}", await OutputOfAsync("Rollback --dry-run"));
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_ThatWasInterrupted_ResumesWithoutAQuestion()
     {
-        await Lab.RunAsync("Rollback", interruptAt: "rejoined and recovered");
+        await Lab.RunAsync($"Rollback {Confirm}", interruptAt: "rejoined and recovered");
 
         await RunAsync("Rollback", reply: "n");
 

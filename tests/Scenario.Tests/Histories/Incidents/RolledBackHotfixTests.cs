@@ -4,7 +4,6 @@ namespace Quorum.Scenarios.Histories.Incidents;
 public sealed class RolledBackHotfixTests : IncidentScenario
 {
     private const string InEffect = "the nodes were rolled back";
-    private const string Secret = "Keystore --keystore-setting xpack.notification.slack.account.ops.secure_url";
 
     [Theory]
     [InlineData("branch")]
@@ -82,19 +81,23 @@ public sealed class RolledBackHotfixTests : IncidentScenario
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task SecureSetting_OfARolledBackPush_StaysOffAfterTheRevertWithThePrintedCommand()
+    public async Task Merge_OfAHotfixWhoseRollbackHasEnded_IsRefusedUntilItIsAllowed()
     {
-        Lab.Copy.Write(".nuke/temp/secret.txt", "the-wrong-value");
-        await Lab.MustAsync($"{Secret} --keystore-file .nuke/temp/secret.txt");
-        await DeployAsync(LengthenTheQueue);
+        await DeployHotfixAsync(LengthenTheQueue);
+        await Lab.MustAsync("Rollback");
+        Team.SwitchTo("main");
+        Team.DeleteBranch("hotfix");
+        await DeployAsync(() => Lab.ConfigureRecovery("80mb"));
 
-        var warning = (await OutputOfAsync("Rollback")).Split('\n').First(line => line.Contains("was added by the rolled-back"));
-        await Lab.MustAsync(Assert.Single(PrintedAdvice.AllCommands(warning)));
-        var revert = await DeployAsync(() => Lab.RemoveNodeSetting($"{Aspect.Queue}"));
+        var merge = await PushAsync(LengthenTheQueue, () => Team.RemoveUser("bob"));
 
-        Assert.Matches("returns.*revert", warning);
-        Assert.DoesNotContain("secure_url (added)", revert);
-        Assert.DoesNotContain("restarted", (await OutputOfAsync("History")).Split("rollback of")[0]);
+        Assert.False(merge.Succeeded, merge.Output);
+        Assert.False((await Lab.RunAsync("RollService")).Succeeded, Lab.Transcript);
+        Assert.Equal("", await ActualValueAsync(Aspect.Queue));
+        Assert.False(await Team.CanLogInAsync("bob"));
+
+        await Lab.MustAsync(PrintedAdvice.AllCommands(merge.Output).First(command => command.Contains("--allow")));
+        Assert.Equal("20000", await ActualValueAsync(Aspect.Queue));
     }
 
     private async Task DeployHotfixAsync(Action fix, bool isCommitted = true)

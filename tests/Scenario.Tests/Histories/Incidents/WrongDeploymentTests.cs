@@ -17,7 +17,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
             $@"(?s)\n4 [^\n]* UTC [^\n]*{settingCommit}.*{Aspect.Recovery}.*cannot undo these later.*\n5 [^\n]*{Team.Head[..8]}.*c6i";
 
         var dryRun = await OutputOfAsync("Rollback --dry-run");
-        var rollback = await OutputOfAsync("Rollback");
+        var rollback = await OutputOfAsync($"Rollback {Confirm}");
         Lab.Set("SlotInstanceType", "m6i.large");
         var plan = await OutputOfAsync("Plan");
         await DeployAsync(() => Lab.Set("SlotInstanceType", "m6i.large"));
