@@ -19,7 +19,7 @@ public sealed partial class Rest
         throw RestError.Invalid($"{kind} names must have 1 to {MaxSecurityName} printable ASCII characters, and no blank at either end");
     }
 
-    private Task<RestReply> EnableUserAsync(RestCall call)
+    private Task<RestReply> SetEnabledAsync(RestCall call, bool isEnabled)
     {
         RequireCaller(call);
         var name = call["name"]!;
@@ -31,8 +31,8 @@ public sealed partial class Rest
         StoredUser WithEnabledFlag(ClusterState state)
         {
             var user = SecurityDocuments.User(state, name)
-                ?? throw RestError.Invalid("only existing users can be enabled");
-            return user with { Enabled = true };
+                ?? throw RestError.Invalid($"only existing users can be {(isEnabled ? "enabled" : "disabled")}");
+            return user with { Enabled = isEnabled };
         }
     }
 

@@ -70,6 +70,10 @@ internal sealed class RestoreSession
 
     public bool IsFromOwnRepository => Source is null;
 
+    /// <summary>True if the source is this cluster's own folder in the backup bucket, which is named after the cluster's UUID.</summary>
+    public bool IsFromOwnBackup =>
+        Source?.Repository.Settings.Values.Any(value => value?.Contains(ClusterUuid, StringComparison.Ordinal) == true) == true;
+
     public string Repository => Source?.Repository.Name ?? RepositoryGoal.DefaultName;
 
     public ClusterSnapshots OwnSnapshots =>
@@ -169,9 +173,7 @@ internal sealed class RestoreSession
             SnapshotsUntil = plans.SnapshotCutoffMillis,
             Indices = isSubset ? remainingRequest.Indices : null,
         };
-        if (Logins is not null && !await Logins.IsSecurityIndexDownAsync(Cancellation))
-            record = record with { WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation) };
-
+        if (Logins is not null) record = await AddSecurityAsync(record);
         if (plan.Features.Contains(RestoreRequest.GlobalState)) record = await AddGlobalStateAsync(record);
 
         foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Supersedes).Where(_ => _request.IsWholeCluster))
@@ -188,7 +190,8 @@ internal sealed class RestoreSession
     private async Task<RestoreRecord> AddGlobalStateAsync(RestoreRecord record)
     {
         var retentions = new LiveRetentions(this);
-        var earlier = FindStateRestore(_storedRecords) is { } unfinished && await retentions.MayBeHeldAsync() ? unfinished : null;
+        var unfinished = FindUnfinished(_storedRecords, other => other.Retentions is not null);
+        var earlier = unfinished is not null && await retentions.MayBeHeldAsync() ? unfinished : null;
         var shutdowns = await Client.ShutdownsAsync(Cancellation);
         var indices = await Client.IndexSettingsAsync(Cancellation);
         var guard = new RemovalGuard(Run.Context, confirm: null);
@@ -203,11 +206,26 @@ internal sealed class RestoreSession
         };
     }
 
-    /// <summary>Returns the newest unfinished restore of this cluster's global state, or null.</summary>
-    private RestoreRecord? FindStateRestore(RestoreRecord? records) =>
-        records is null || (records.Retentions is not null && records.Request.StartsWith(ClusterUuid, StringComparison.Ordinal))
+    /// <summary>Notes who can log in before the restore.</summary>
+    private async Task<RestoreRecord> AddSecurityAsync(RestoreRecord record)
+    {
+        if (await Logins!.IsSecurityIndexDownAsync(Cancellation)) return record with { HasLostSecurityIndex = true };
+
+        // Another restore may have revived users, and ended before it could disable them.
+        var users = await new RestoredUsers(this).ReadEnabledAsync();
+        var earlier = FindUnfinished(_storedRecords, other => other is { HasState: false, EnabledUsers: not null });
+        return record with
+        {
+            WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation),
+            EnabledUsers = [.. users.Intersect(earlier?.EnabledUsers ?? users)],
+        };
+    }
+
+    /// <summary>Returns the newest unfinished restore of this cluster that is selected, or null.</summary>
+    private RestoreRecord? FindUnfinished(RestoreRecord? records, Func<RestoreRecord, bool> isSelected) =>
+        records is null || (isSelected(records) && records.Request.StartsWith(ClusterUuid, StringComparison.Ordinal))
             ? records
-            : FindStateRestore(records.Earlier);
+            : FindUnfinished(records.Earlier, isSelected);
 
     private string KeyOfFullRestore(WorkRecord work)
     {

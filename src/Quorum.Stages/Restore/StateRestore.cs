@@ -81,13 +81,21 @@ internal sealed class StateRestore(RestoreSession session)
             if (plan.Features.Contains(RestoreRequest.GlobalState)) await RestoreGlobalStateAsync(record);
             await RestoreFeaturesAsync(plan, record);
 
-            record = record with { HasState = true, SnapshotPolicies = record.SnapshotPolicies is null ? null : [] };
+            record = record with
+            {
+                HasState = true,
+                SnapshotPolicies = record.SnapshotPolicies is null ? null : [],
+                EnabledUsers = record.EnabledUsers is null ? null : [],
+            };
             await session.SaveAsync(record);
         }
-        else if (plan.Features.Contains(RestoreRequest.GlobalState) && record.SnapshotPolicies is null)
+        else
         {
-            // An earlier release has left the snapshot's policies in place.
-            await new LiveSnapshotPolicies(session).PutBackAsync(former: null);
+            // An earlier release has left the snapshot's policies and users in place.
+            if (plan.Features.Contains(RestoreRequest.GlobalState) && record.SnapshotPolicies is null)
+                await new LiveSnapshotPolicies(session).PutBackAsync(former: null);
+            if (session.Logins is not null && record.EnabledUsers is null)
+                await new RestoredUsers(session).DisableRevivedAsync(record, await IsFromThisClusterAsync(plan));
         }
 
         if (session.Logins is not null) await session.Logins.DeleteSnapshotPasswordAsync(Cancellation);
@@ -201,12 +209,18 @@ internal sealed class StateRestore(RestoreSession session)
         session.Cluster.ForgetLogins();
     }
 
+    /// <summary>
+    /// A recreated cluster reuses the previous cluster's repository. A snapshot there therefore belongs to this cluster only if it was
+    /// taken after this cluster formed.
+    /// </summary>
+    private async Task<bool> IsFromThisClusterAsync(RestorePlan plan) =>
+        session.IsFromOwnBackup
+        || (session.IsFromOwnRepository && await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation) <= plan.Snapshot.Started);
+
     private async Task ReapplyLoginsAsync(RestoredLogins logins, RestorePlan plan, RestoreRecord record)
     {
-        // A recreated cluster reuses the previous cluster's repository. A snapshot there therefore belongs to this cluster only if it was
-        // taken after this cluster formed.
-        var formedAt = await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation);
-        var isFromThisCluster = session.IsFromOwnRepository && formedAt <= plan.Snapshot.Started;
+        var isFromThisCluster = await IsFromThisClusterAsync(plan);
+        await new RestoredUsers(session).DisableRevivedAsync(record, isFromThisCluster);
 
         var keyWarnings = await session.Keys!.InvalidateRevivedAsync(record.WorkingKeys, isFromThisCluster, Cancellation);
         var loginWarnings = await logins.ReapplyAsync(isFromThisCluster, IsOlderThanSnapshotAsync, Cancellation);

@@ -96,6 +96,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
             await Call(() => Client.PutRoleIfOtherAsync(role.Name, role.ToJson(), default));
         await Call(() => Client.PutUserAsync("ann", password, "quorum_smoke", default));
         await Call(() => Client.ChangePasswordAsync("ann", password, default));
+        await Call(() => Client.DisableUserAsync("ann", default));
         await cluster.MustSendAsync("PUT", "/_security/user/ann/_enable");
         await Call(() => Client.HasUserAsync("ann", "quorum_smoke", default));
         await Call(() => Client.UsersAsync([], default));

@@ -56,6 +56,7 @@ internal static class AllEndToEndTests
             MetricsEndToEnd.EndToEndCase,
             EndToEndTest.Of<OwnPasswordTests>("own-password", "a password that a person has changed stays changed",
                 scenario => scenario.Password_ThatAPersonChanged_OutlivesDeploysAndARestore(isDeclared: true)),
+            RestoredUserTests.EndToEndCase,
             .. ShipperEndToEnd.All,
         ]),
         .. OnCluster(ShapeWithNodes(3).With(RecoveryRateEndToEnd.Hardware), [RecoveryRateEndToEnd.EndToEndCase]),

@@ -154,6 +154,7 @@ public sealed class RestoreTests : LabScenario
 
         await Lab.OutcomeOfAsync(command);
         Assert.Superset(new HashSet<string> { "ann", "shop-a" }, await UsersAsync());
+        await Lab.SendAsync("PUT", "/_security/user/ann/_enable");
 
         var previousLogin = (await Lab.LoginAsync(ClusterUse.Admin))!;
         await RotateAsync();

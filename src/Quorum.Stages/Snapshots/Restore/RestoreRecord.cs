@@ -41,6 +41,16 @@ internal sealed record RestoreRecord(
     public string[]? WorkingKeys { get; init; }
 
     /// <summary>
+    /// The users that worked before the restore, except Quorum's own. Empty once the restored users are dealt with, and null if unknown.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? EnabledUsers { get; init; }
+
+    /// <summary>True if the users could not be read before the restore, so that they are restored as the snapshot has them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasLostSecurityIndex { get; init; }
+
+    /// <summary>
     /// The retentions of the lifecycle policies in use, before the global state was restored. Null if the global state is not restored, or
     /// the cluster has no ILM.
     /// </summary>
@@ -149,6 +159,7 @@ internal sealed record RestoreRecord(
             Retentions = Retentions is null ? null : "",
             SnapshotPolicies = null,
             RetentionBaseline = null,
+            EnabledUsers = null,
             WorkingKeys = null,
             Indices = null,
             DefinitionsInUse = null,
@@ -158,6 +169,7 @@ internal sealed record RestoreRecord(
             record => record with { Retentions = Retentions },
             record => record with { SnapshotPolicies = SnapshotPolicies },
             record => record with { RetentionBaseline = RetentionBaseline },
+            record => record with { EnabledUsers = EnabledUsers },
             record => record with { WorkingKeys = WorkingKeys },
             record => record with { Indices = Indices },
             record => record with { DefinitionsInUse = DefinitionsInUse },

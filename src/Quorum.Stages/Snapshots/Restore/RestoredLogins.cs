@@ -256,7 +256,7 @@ internal sealed class RestoredLogins(
         return user with { Username = user.Username[..^1] + otherLetter };
     }
 
-    private static bool IsManagedByQuorum(JsonNode? metadata) => $"{metadata?["managed_by"]}" == "quorum";
+    public static bool IsManagedByQuorum(JsonNode? metadata) => $"{metadata?["managed_by"]}" == "quorum";
 
     private static bool HasRotationSuffix(string user) => user is [.., '-', 'a' or 'b'];
 

@@ -50,7 +50,7 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
         new("GET", $"/{Fixture.AppIndex}/_doc/1?_source=false"),
         new("GET", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
         new("POST", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
-        new("PUT", $"{Users}/parity-absent/_disable"), new("POST", $"/_snapshot/{Fixture.ResourceName}/_cleanup"),
+        new("POST", $"/_snapshot/{Fixture.ResourceName}/_cleanup"),
         new("GET", $"{Users}/kibana_system"), new("GET", "/_security/service/elastic/fleet-server/credential"),
     ];
 

@@ -80,6 +80,9 @@ public sealed partial class ElasticsearchClient
             HttpMethod.Post, $"/_security/user/{Escape(user)}/_password",
             new JsonObject { ["password"] = SecretInBody.Placeholder }, password, cancellation);
 
+    internal Task DisableUserAsync(string user, CancellationToken cancellation) =>
+        ChangeAsync(HttpMethod.Put, $"/_security/user/{Escape(user)}/_disable", body: null, cancellation);
+
     /// <summary>Deletes the user if it exists.</summary>
     public Task DeleteUserAsync(string user, CancellationToken cancellation) =>
         DeleteAsync($"/_security/user/{Escape(user)}", cancellation);
