@@ -98,6 +98,28 @@ public sealed class ReleasedStateTests
         Assert.Equal(BookCount, await client.CountAsync(Index, default));
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Ilm_ThatARestoreOfAReleaseLeftStopped_IsStartedByNoCommand()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
+        var build = await OpenAsync(lab, "ed2be22d", "ilm-stopped.tgz");
+        await build.RunAsync("LocalUp");
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
+
+        // That release's simulated nodes did not save ILM's mode.
+        await lab.SendAsync("POST", "/_ilm/stop");
+
+        await build.RunAsync("Deploy");
+        await build.RunAsync("RestoreData", "--restore-indices", Index, "--restore-prefix", "copy-");
+        await build.RunAsync("RestoreData", "--restore-features", "global-state", "--restore-snapshot", "quorum-before-restore");
+
+        Assert.Equal("STOPPED", $"{(await lab.GetAsync("/_ilm/status"))["operation_mode"]}");
+        Assert.Contains("90d", await lab.SendAsync("GET", "/_ilm/policy/orders"));
+        Assert.Contains("orders-2026", await lab.SendAsync("GET", "/_cat/indices"));
+        Assert.Contains("/_ilm/start", (await lab.MustAsync("Status")).Output);
+    }
+
     /// <summary>Release 1.5.0 recorded the second pair of <c>--infra-options</c> as an option without a value.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
