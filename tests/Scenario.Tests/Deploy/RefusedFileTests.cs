@@ -45,6 +45,7 @@ public sealed class RefusedFileTests : LabScenario
     }
 
     [Theory]
+    [InlineData("Plan")]
     [InlineData("Deploy")]
     [InlineData("Deploy --dry-run")]
     public async Task Mistakes_InTheFolderAndInBothImages_AreReportedAtOnce(string command)

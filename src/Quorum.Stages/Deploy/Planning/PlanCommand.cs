@@ -21,6 +21,8 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     protected override async Task ShowAsync(CommandRun run)
     {
         CheckoutReview.Of(run.Context).RequireComplete(SourceFolders.All(run.Settings));
+        if (CheckoutFiles.Refusal(run) is { } refusedFiles) throw refusedFiles;
+
         var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
         var github = new GitHubActions(RunEnvironment.Get, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + CommitSuffix(plan.Kept.Commit, github.IsActive));
