@@ -70,15 +70,15 @@ public sealed class RetentionCutTests : LabScenario
     }
 
     [Theory]
-    [InlineData(TemplateFile, "events*", 200, "week", true)]
-    [InlineData(TemplateFile, "events*", 200, "year", false)]
-    [InlineData("cluster/index-templates/newer.json", "events", 201, "week", true)]
+    [InlineData(TemplateFile, "event*", 200, "week", true)]
+    [InlineData(TemplateFile, "event*", 200, "year", false)]
+    [InlineData("cluster/index-templates/newer.json", "events*", 201, "week", true)]
     [InlineData("cluster/index-templates/newer.json", "events-new*", 201, "week", false)]
     public async Task Template_WithAnotherPolicy_NeedsAConfirmationIfAnExistingStreamKeepsLess(
         string file, string pattern, int priority, string policy, bool isCut)
     {
         foreach (var (name, age) in new[] { ("week", "7d"), ("keep", "90d"), ("year", "365d") }) DeclarePolicy(name, age);
-        Lab.Copy.Write(TemplateFile, Template("events*", 200, Using("keep")));
+        Lab.Copy.Write(TemplateFile, Template("event*", 200, Using("keep")));
         await Lab.MustAsync("Deploy");
         await Lab.SendAsync("PUT", "/_data_stream/events");
 
@@ -104,6 +104,24 @@ public sealed class RetentionCutTests : LabScenario
         Lab.Copy.Write("cluster/settings.yml", "data_streams.lifecycle.retention.max: 30d");
 
         Assert.Matches(@"90d → 30d, which affects the existing events\r?\n", await RefusalAsync());
+    }
+
+    [Fact]
+    public async Task Component_WithAShorterPolicy_NeedsAConfirmationForARolloverAliasButNotForAPlainIndex()
+    {
+        foreach (var (name, age) in new[] { ("week", "7d"), ("keep", "90d") }) DeclarePolicy(name, age);
+        DeclareComponent("keep");
+        Lab.Copy.Write(TemplateFile, """{"index_patterns":["events-*"],"priority":200,"composed_of":["policy"]}""");
+        await Lab.MustAsync("Deploy");
+        await Lab.SendAsync("PUT", "/events-plain");
+        await Lab.SendAsync("PUT", "/events-000001", """{"settings":{"index.lifecycle.rollover_alias":"series"}}""");
+
+        DeclareComponent("week");
+
+        Assert.Matches(@"keep → week, which affects the existing series\r?\n", await RefusalAsync());
+
+        void DeclareComponent(string policy) => Lab.Copy.Write(
+            "cluster/component-templates/policy.json", $$"""{"template":{"settings":{"index.lifecycle.name":"{{policy}}"} } }""");
     }
 
     [Theory]

@@ -16,7 +16,7 @@ namespace Quorum.Scenarios.Histories;
 internal sealed partial class PlanCase(Lab lab, History history)
 {
     private const string EarlierPlan = "artifacts/earlier.json", NoChangeMessage = "would change nothing";
-    private const string AdminPhrase = "an administrator";
+    private const string AdminPhrase = "an administrator", ConfirmationPhrase = "Deploy will need --confirm";
 
     /// <summary>An SSM parameter that is missing from the account. A plan that only compares two commits cannot detect this.</summary>
     private const string MissingParameter = $"/quorum/{Lab.ClusterName}/https";
@@ -46,7 +46,9 @@ internal sealed partial class PlanCase(Lab lab, History history)
         var sincePlan = await PlanAsync($"Plan --since {EarlierPlan}");
         var livePlan = await PlanAsync("Plan");
 
-        var deployment = await DeployAsync(role, tasks) with { Versions = [formerVersion, lab.Settings.ElasticsearchVersion] };
+        var isConfirmed = livePlan.Output.Contains(ConfirmationPhrase);
+        var deployment = await DeployAsync(role, tasks, isConfirmed ? $"Deploy --confirm {Lab.ClusterName}" : "Deploy");
+        deployment = deployment with { Versions = [formerVersion, lab.Settings.ElasticsearchVersion], IsConfirmed = isConfirmed };
         return
         [
             .. Mismatches(sincePlan, deployment).Select(mismatch => $"Plan --since {mismatch}"),
@@ -68,6 +70,8 @@ internal sealed partial class PlanCase(Lab lab, History history)
             yield return "fails, but Deploy succeeds";
             yield break;
         }
+
+        if (deployment.IsConfirmed && !plan.Output.Contains(ConfirmationPhrase)) yield return "does not ask for the confirmation";
 
         if (plan.Output.Contains(NoChangeMessage) != (deployment.Changes is []))
             yield return $"is wrong about 'nothing': Deploy changes [{Words.List(deployment.Changes.Take(3))}]";
@@ -119,7 +123,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
     }
 
     /// <summary>Deploys as the deploy role, then retries as an administrator if the deploy role lacks permissions.</summary>
-    private async Task<Deployment> DeployAsync(AWSCredentials role, IReadOnlyDictionary<string, string> oldTasks)
+    private async Task<Deployment> DeployAsync(AWSCredentials role, IReadOnlyDictionary<string, string> oldTasks, string command)
     {
         // Run LocalUp separately, because the lab skips it in a run that assumes a role.
         if (await RunAsync("LocalUp") is { Succeeded: false } refused) return new(refused.Output, [], [], NeededAdministrator: false);
@@ -140,7 +144,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
         async Task<LabRun> DeployAsAsync(AWSCredentials? caller)
         {
             LabRun? result = null;
-            await runner.RunAsync(async () => result = await RunAsync("Deploy", caller));
+            await runner.RunAsync(async () => result = await RunAsync(command, caller));
             return result!;
         }
     }
@@ -172,5 +176,8 @@ internal sealed partial class PlanCase(Lab lab, History history)
     private sealed record Deployment(string? Refusal, string[] Changes, string[] Restarted, bool NeededAdministrator)
     {
         public string[] Versions { get; init; } = [];
+
+        /// <summary>Whether the deployment got the confirmation that the plan against the cluster asked for.</summary>
+        public bool IsConfirmed { get; init; }
     }
 }

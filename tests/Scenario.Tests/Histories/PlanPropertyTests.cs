@@ -20,6 +20,7 @@ public sealed class PlanPropertyTests
     [Theory]
     [InlineData("revert ignoreTags")]
     [InlineData("backupBucket")]
+    [InlineData("revert snapshotDays")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfAnOptionWithAHiddenEffect_IsTheDeployment(string option)
     {
