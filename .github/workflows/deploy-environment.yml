@@ -35,7 +35,7 @@ on:
         type: boolean
         default: false
       renew-only:
-        description: Deploy nothing, and only renew the certificates that are due
+        description: Deploy nothing. Only renew the certificates that are due, and disable the people who were removed from users.yml
         type: boolean
         default: false
       commit:
@@ -94,7 +94,7 @@ on:
         description: true when the job made progress but ran out of time, so another run can resume the deployment
         value: ${{ jobs.deploy.outputs.go-on == 'true' && 'true' || '' }} # a caller's condition would take the text 'false' for true
       held-back:
-        description: true when the commit was refused because it would undo a hotfix or a rollback, or its checkout is incomplete
+        description: true when the commit was refused for a hotfix, a rollback, a shorter retention, an invalid file or an incomplete checkout
         value: ${{ jobs.deploy.outputs.held-back == 'true' && 'true' || '' }}
 
 permissions: {}
@@ -223,6 +223,7 @@ jobs:
         working-directory: ${{ inputs.folder }}
         env:
           PROFILE: ${{ inputs.profile }}
+          QUORUM_WORKFLOW_DISABLES_PEOPLE: "true"
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}

@@ -113,7 +113,8 @@ jobs:
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
 
-  # Staging has refused this commit, for example to keep a hotfix. Production gets nothing of it, but its certificates must not expire.
+  # Staging has refused this commit, for example to keep a hotfix. Production gets nothing of it, but its certificates must not expire,
+  # and a person who was removed must lose access.
   renew-production:
     needs: staging
     if: ${{ !cancelled() && needs.staging.outputs.held-back == 'true'

@@ -166,8 +166,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
                 + $"a second template with the same priority; delete {old} by hand");
 
         if (stored is null) return NewChange(Verb.Create);
-        if (stored.IsDisabled)
-            return NewChange(Verb.Enable, $"it keeps its previous password{ApiKeyNote(wanted, "is new")}");
+        if (stored.IsDisabled) return NewChange(Verb.Enable, ReturnNote(wanted));
 
         if (applied is null)
             return NewChange(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
@@ -221,7 +220,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             return NewChange(
                 Verb.Release,
                 "no file declares it now, so Quorum stops managing it; it stays in the cluster, because it was originally made by hand");
-        if (id.Kind == Kind.User) return NewChange(Verb.Disable, $"its password is kept{ApiKeyNote(stored, "is invalidated")}");
+        if (id.Kind == Kind.User) return NewChange(Verb.Disable, DeclaredUsers.HasApiKey(stored) ? "its API key is invalidated" : null);
         if (!id.Kind.SharesOneFile && profiles?.ProfileOf(id.Name) is { } profile) return NewChange(Verb.Keep, MisnamedReason(profile));
 
         var dependent = content.FindUseOf(stored, after.Values);
@@ -247,8 +246,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         $"an earlier Quorum release created it under the wrong name, by including .{profile} from the file name. "
         + "Deploy leaves it in effect; delete it by hand when nothing needs it";
 
-    private static string ApiKeyNote(Definition user, string consequence) =>
-        DeclaredUsers.HasApiKey(user) ? $", but its API key {consequence}" : "";
+    private static string ReturnNote(Definition user) => user.Account is { IsPerson: true }
+        ? "a person gets a new password, unless the login was never in use"
+        : $"it keeps its password, unless that was a person's{(DeclaredUsers.HasApiKey(user) ? "; its API key is new" : "")}";
 
     private static string MissingApiReason(Id id) => $"this Elasticsearch has no {id.Kind.Api} API";
 

@@ -119,14 +119,15 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (change.Stored is not { IsDisabled: false } stored)
             return change with { Verb = Verb.Disable, Wanted = null };
 
-        var account = new Account(stored.Id.Name, [.. JsonTree.Texts(stored.Body["roles"])])
-        {
-            Declared = change.LastApplied is not null,
-            OwnsPassword = stored.Body[OwnPasswordField] is not null,
-            KeySetting = ApiKeySetting.Parse(stored.Body[ApiKeyField]?.ToString()) ?? ApiKeySetting.None,
-        };
+        var account = AccountOf(stored) with { Declared = change.LastApplied is not null };
         return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };
     }
+
+    public static Account AccountOf(Definition user) => new(user.Id.Name, [.. JsonTree.Texts(user.Body["roles"])])
+    {
+        OwnsPassword = user.Body[OwnPasswordField] is not null,
+        KeySetting = ApiKeySetting.Parse(user.Body[ApiKeyField]?.ToString()) ?? ApiKeySetting.None,
+    };
 
     /// <summary>Returns advice on how to re-enable or delete each login that these changes disable.</summary>
     public static Remedy HowToDelete(ChangeSet set) =>
@@ -135,8 +136,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     private static Remedy HowToDelete(Change disabled)
     {
         var name = disabled.Id.Name;
-        var account = new Account(name, [.. disabled.Stored!.References.Select(role => role.Name)]);
-        var command = account.Command.With("--login-action", "remove");
+        var command = AccountOf(disabled.Stored!).Command.With("--login-action", "remove");
         return $"to enable the user again, put {name} back into users.yml; "
             + $"to delete the user permanently, run the command that manages this kind of user: {command}";
     }
@@ -170,7 +170,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         if (change.Wanted?.Account is not { } account)
         {
-            await _accounts.DisableAsync(change.Id.Name, cancellation);
+            await _accounts.DisableAsync(change.Id.Name, cancellation, isUnused: change.Stored is null);
             return;
         }
 

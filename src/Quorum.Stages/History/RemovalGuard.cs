@@ -139,8 +139,9 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// Adds and removes logins while deployments are blocked, because revoking a user's access cannot wait. Skips any change that would
     /// only undo someone else's deployment.
     /// </summary>
+    /// <param name="filter">Selects the changes to make, or null for all.</param>
     public async Task<IReadOnlyList<Change>> ApplyIntendedLoginsAsync(
-        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation, Func<Change, bool>? filter = null)
     {
         using var reader = await ReaderAsync(cancellation);
         var foreign = await reader.FindInDefinitionsAsync(cluster, cancellation);
@@ -151,7 +152,9 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
                 Advice.Status);
 
         var deployer = new DeclarationsDeployer(context, context.Desired.Declared);
-        return await deployer.ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, change => reader.IsIntended(change, foreign));
+        return await deployer.ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, IsSelected);
+
+        bool IsSelected(Change change) => filter?.Invoke(change) != false && reader.IsIntended(change, foreign);
 
         Task RecordAsync(IReadOnlyList<Difference> changes) =>
             context.Journal.BeginLoginsAsync(DeclarationsHash, changes, reader.LacksEarlierLogins, cancellation);

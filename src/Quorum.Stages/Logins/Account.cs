@@ -98,6 +98,9 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
 
     internal bool IsReader => Roles.Intersect(Reader(Name, []).Roles).Any();
 
+    /// <summary>True for an entry with <c>own_password</c>, or with <c>read</c> and neither <c>roles</c> nor <c>api_key</c>.</summary>
+    internal bool IsPerson => OwnsPassword || (IsReader && Roles.Count == 1 && KeySetting is not { IsWanted: true });
+
     /// <summary>Returns the account with access to Kibana, if the account is a reader and the cluster has Kibana.</summary>
     internal Account WithKibana(bool hasKibana) =>
         hasKibana && IsReader && OwnRole is not null

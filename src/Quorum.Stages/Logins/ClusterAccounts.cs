@@ -24,6 +24,9 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     // the user again only if Quorum itself disabled it.
     internal const string DisabledByQuorum = "by quorum", DisabledByHand = "by hand";
 
+    // The values of a disabled login's marker in SSM, which say who knows its password. Earlier releases wrote "true" for every login.
+    private const string PersonMarker = "person", ApplicationMarker = "true", UnusedMarker = "unused";
+
     internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
 
     /// <summary>Returns the accounts in the cluster with the names of their roles. Reads no secrets.</summary>
@@ -44,7 +47,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             .OrderBy(account => account.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Creates the account, or enables it and updates its roles. An existing password is kept.</summary>
+    /// <summary>Creates the account, or enables it and updates its roles. Only a disabled person's password is replaced.</summary>
     /// <remarks>An existing <see cref="Account.Application"/> also keeps its permissions.</remarks>
     /// <returns>False when nothing had to change.</returns>
     /// <exception cref="StageException">A user name that the account needs is taken by a user that Quorum did not create.</exception>
@@ -71,11 +74,34 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         var role = account.OwnRole;
         var roleChanged = role is not null && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
-        if (users.Count == 0 || users.Any(IsDisabled)) await ClearDisabledMarkerAsync(account.Name, cancellation);
+        var mayReturn = users.Count == 0 || users.Any(IsDisabled);
+        var hasNewPassword = mayReturn && await PrepareReturnAsync(account, users, cancellation);
 
         var usersChanged = await UpdateUsersAsync(account, users, cancellation);
-        var loginChanged = await EnsureLoginAsync(account, users, cancellation);
+        var loginChanged = hasNewPassword || await EnsureLoginAsync(account, users, cancellation);
         return roleChanged || usersChanged || loginChanged;
+    }
+
+    /// <summary>
+    /// Deletes a disabled login's marker. If the login is or was a person's, it first gets a new password, because the name may now be
+    /// somebody else's. An application keeps its password, so that a revert ends its outage.
+    /// </summary>
+    /// <returns>Whether the password was replaced.</returns>
+    private async Task<bool> PrepareReturnAsync(Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
+    {
+        var marker = await store.ReadAsync(names.Disabled(account.Name), cancellation);
+        if (marker is null && users.Count == 0) return false;
+
+        var needsPassword = marker == PersonMarker || (account.IsPerson && marker != UnusedMarker);
+        if (needsPassword)
+        {
+            // SSM still has the password of a disabled user that somebody deleted by hand.
+            foreach (var user in users.DefaultIfEmpty(UserOf(account, UserNamesOf(account.Name)[0])))
+                await PublishAsync(account.Name, user, Passwords.Make(), cancellation);
+        }
+
+        if (marker is not null) await store.DeleteAsync(names.Disabled(account.Name), cancellation);
+        return needsPassword;
     }
 
     /// <returns>False when all of the account's users were already up to date.</returns>
@@ -265,7 +291,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     {
         var users = await UsersAsync(account, cancellation);
         await store.DeleteAsync(names.Login(account), cancellation);
-        await ClearDisabledMarkerAsync(account, cancellation);
+        await store.DeleteAsync(names.Disabled(account), cancellation);
 
         await Keys.ReconcileAsync(account, users: [], cancellation);
         foreach (var deletedUser in UserNamesOf(account).Except(users.Select(user => user.Username)))
@@ -282,7 +308,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     /// <see cref="EnsureAsync"/> can enable it again.
     /// </summary>
     /// <remarks>The account's API keys are invalidated permanently, because Elasticsearch cannot suspend a key.</remarks>
-    internal async Task DisableAsync(string account, CancellationToken cancellation)
+    /// <param name="isUnused">True if this undoes the account's creation, so that nobody has used its password.</param>
+    internal async Task DisableAsync(string account, CancellationToken cancellation, bool isUnused = false)
     {
         var users = await UsersAsync(account, cancellation);
         foreach (var user in users.Where(user => user.Enabled || !IsDisabled(user)))
@@ -292,15 +319,12 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             await client.PutUserAsync(disabled, password: null, cancellation);
         }
 
-        await store.WriteAsync(names.Disabled(account), "true", overwrite: true, cancellation);
+        // A disabled user's metadata no longer tells a person from an application, so a repeated run must keep the first marker.
+        var usedBy = Of(users) is [{ IsPerson: true, IsDisabled: false }] ? PersonMarker : ApplicationMarker;
+        var marker = await store.ReadAsync(names.Disabled(account), cancellation) ?? (isUnused ? UnusedMarker : usedBy);
+        await store.WriteAsync(names.Disabled(account), marker, overwrite: true, cancellation);
         await Keys.ReconcileAsync(account, users: [], cancellation);
         foreach (var user in UserNamesOf(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
-    }
-
-    private async Task ClearDisabledMarkerAsync(string account, CancellationToken cancellation)
-    {
-        var mark = await store.ReadAsync(names.Disabled(account), cancellation);
-        if (mark is not null) await store.DeleteAsync(names.Disabled(account), cancellation);
     }
 
     private async Task<bool> ReconcileKeysAsync(string account, CancellationToken cancellation) =>

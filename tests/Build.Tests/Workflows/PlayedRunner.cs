@@ -131,6 +131,7 @@ internal sealed partial class PlayedRunner(
             'Deploy --profile '*--dry-run) ;;
             'Deploy --profile '*) touch "{{outside}}/stack-$3" ;;
             esac
+            [ "${QUORUM_WORKFLOW_DISABLES_PEOPLE:-}" != true ] || touch "{{outside}}/disables-people-$3"
             [ ! -f "{{outside}}/held-back-$3" ] || echo held-back=true >>"$GITHUB_OUTPUT"
             if [ "$1" = Smoke ]; then
               [ -f "{{outside}}/due-$3" ] && due=true

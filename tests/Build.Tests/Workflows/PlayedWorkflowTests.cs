@@ -79,6 +79,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
 
         var calls = _repository.Calls.Where(call => call.Contains("as=arn:aws:iam::123456789012:role/production-deploy"));
         Assert.Equal(renews ? ["RenewDue --profile prod"] : [], calls.Select(call => call.Split(" as=")[0]));
+        Assert.Equal(renews, File.Exists(Path.Combine(_repository.Outside, "disables-people-prod")));
         Assert.Equal(renews, _repository.Calls.Any(call => call.Contains("--status waiting", StringComparison.Ordinal)));
     }
 

@@ -146,8 +146,8 @@ public sealed class ClusterFilesTests : LabScenario
         LoadCase(null, ("users.yml", users));
         Assert.StartsWith("enable user ann", await PlanAsync());
         await ApplyAsync();
-        Assert.Equal(login, await LoginAsync());
-        Assert.True(await CanLogInAsync(login));
+        Assert.False(await CanLogInAsync(login));
+        Assert.True(await CanLogInAsync(await LoginAsync()));
 
         LoadCase(null);
         await ApplyAsync();

@@ -48,9 +48,10 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     }
 
     private async Task<ChangeSet> CheckedChangesAsync(
-        ProvisionedCluster cluster, ClusterContent content, CancellationToken cancellation)
+        ProvisionedCluster cluster, ClusterContent content, CancellationToken cancellation, Func<Change, bool>? filter = null)
     {
         var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
+        if (filter is not null) set = set with { Changes = [.. set.Changes.Where(filter)] };
 
         var users = await UsersAsync(cluster, cancellation);
         await users.RequirePasswordsAsync(set, cancellation);
@@ -68,8 +69,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
         if (content is null) return [];
 
-        var all = await CheckedChangesAsync(cluster, content, cancellation);
-        var logins = (filter is null ? all : all with { Changes = [.. all.Changes.Where(filter)] }).OnlyLoginChanges();
+        var logins = (await CheckedChangesAsync(cluster, content, cancellation, filter)).OnlyLoginChanges();
         if (!logins.ChangesCluster) return [];
 
         await beforeFirstChange([.. logins.Changes.Select(DifferenceOf)]);

@@ -1,6 +1,8 @@
 using Quorum.Certificates;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
+using Quorum.Declarations;
+using Quorum.Declarations.Deploying;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Pipeline;
@@ -11,10 +13,13 @@ using Quorum.Status;
 namespace Quorum.Roll.Back;
 
 /// <summary>
-/// Renews the certificates that expire soon, by rolling the nodes with their current configuration. Nothing from the checkout is deployed.
+/// Renews the certificates that expire soon, by rolling the nodes with their current configuration. Nothing from the checkout is deployed,
+/// except that the workflows' renewal job also disables the people whom it has removed from <c>users.yml</c>.
 /// </summary>
 internal sealed record RenewDueCommand : Command
 {
+    private const string DisablesPeopleVariable = "QUORUM_WORKFLOW_DISABLES_PEOPLE";
+
     public override Effect Effect => Effect.ChangesCluster;
 
     public override bool RestartsNodes => true;
@@ -30,6 +35,41 @@ internal sealed record RenewDueCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
+        if (IsForADeployment || RunEnvironment.Get(DisablesPeopleVariable) != "true") return await RenewAsync(run, cluster);
+
+        // People come first, because a roll can take hours. Their failure is reported last, so that it never stops the renewal.
+        var disabling = DisableRemovedPeopleAsync(run, cluster);
+        await ((Task)disabling).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        run.Cancellation.ThrowIfCancellationRequested();
+
+        var outcome = await RenewAsync(run, cluster);
+        var disabled = await StepFailedException.WrapFailureAsync($"{outcome.Summary}, but removed people may still log in", disabling);
+        if (disabled is []) return outcome;
+
+        return outcome with { Result = StageResult.Changed, Summary = $"{outcome.Summary}; {string.Join("; ", disabled)}" };
+    }
+
+    /// <summary>Leaves a removed application alone, because its removal has not passed staging and could cause an outage.</summary>
+    private static async Task<IReadOnlyList<Change>> DisableRemovedPeopleAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var unusable = CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.All(run.Settings))
+            ?? Problem.Of(() => ClusterDeclarations.Read(run.Settings));
+        if (unusable is not null)
+        {
+            run.Progress.Warn($"no login was disabled, because this checkout cannot be deployed: {unusable.What}");
+            return [];
+        }
+
+        var guard = new RemovalGuard(run.Context, confirm: null);
+        return await guard.ApplyIntendedLoginsAsync(cluster, run.Progress, run.Cancellation, DisablesAPerson);
+
+        // A login that is disabled already was left by an interrupted run, which may not have invalidated its API keys yet.
+        static bool DisablesAPerson(Change change) =>
+            change is { Verb: Verb.Disable, Stored: { } user } && (user.IsDisabled || DeclaredUsers.AccountOf(user).IsPerson);
+    }
+
+    private async Task<StageOutcome> RenewAsync(CommandRun run, ProvisionedCluster cluster)
+    {
         var renewal = cluster.Renewal(run.Progress);
         await renewal.RequireNoneExpiredAsync(run.Cancellation);
 
@@ -89,11 +129,11 @@ internal sealed record RenewDueCommand : Command
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         var running = new RunningRevisions(cluster);
-        var (outcome, rolled) = await (withSecrets ? running.RollAsync(run, Name) : RenewAsync());
+        var (outcome, rolled) = await (withSecrets ? running.RollAsync(run, Name) : RollRenewedAsync());
         run.Results.Store(rolled);
         return outcome;
 
-        async Task<StageRun<RolledCluster>> RenewAsync()
+        async Task<StageRun<RolledCluster>> RollRenewedAsync()
         {
             var goal = await running.RenewedGoalAsync(run.Cancellation);
             var roll = new ProvedRoll(run.Context, cluster);
