@@ -1,7 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
-using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Declarations;
 
@@ -70,20 +69,9 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
 
             var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(dependents))}";
             var declareAdvice = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}";
-            if (kind != Kind.Ilm)
-            {
-                warnings.Add(Problem.Warning(what, $"{declareAdvice}, then run {Advice.Deploy}"));
-                return;
-            }
-
-            Remedy planAdvice = $"{declareAdvice}, and see what it would delete before you deploy it: {Advice.To("Plan")}";
-            var detachAdvice = LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", dependents);
-            warnings.Add(Problem.Warning($"{what}. {NewPolicyWarning(dependents)}", Remedy.Join([planAdvice, detachAdvice])));
+            warnings.Add(Problem.Warning(what, $"{declareAdvice}, then run {Advice.Deploy}"));
         }
     }
-
-    public static string NewPolicyWarning(IEnumerable<string> dependents) =>
-        $"A new policy of that name may delete {RestoreSelection.Listed(dependents)} at once, because a restored index keeps its age";
 
     private async Task<List<string>> StreamsWithoutTemplateAsync(IEnumerable<string> streams)
     {

@@ -88,14 +88,17 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         var stack = SkipsTheStack ? null : await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
         var stackRemovals = stack is null ? [] : Removals.FindInStack(stack.Graph, context.Settings.Infra);
         var cuts = stackRemovals.FindAll(removal => removal is { IsRetentionCut: true, SparesData: false });
-        if (onlyTheStack || !DeclaresRetentions) return cuts;
+        if (onlyTheStack) return cuts;
+
+        var ofNodes = RetentionCuts.InNodeSettings(context.Settings);
+        if (ofNodes is [] && !DeclaresRetentions) return cuts;
 
         try
         {
             var cluster = await context.FindClusterAsync(cancellation);
             if (await cluster.WhyUnreachableAsync(LoginUse, cancellation) is not null) return cuts;
 
-            return [.. cuts, .. await ReadDeclaredCutsAsync(cluster, cancellation)];
+            return [.. cuts, .. await ReadDeclaredCutsAsync(cluster, ofNodes, cancellation)];
         }
         catch (Exception failure) when (failure.IsClusterFailure)
         {
@@ -177,16 +180,18 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private async Task RequireCutsConfirmedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        var cuts = await StepFailedException.WrapFailureAsync("cluster/ is not applied", ReadDeclaredCutsAsync(cluster, cancellation));
+        var reading = ReadDeclaredCutsAsync(cluster, ofNodes: [], cancellation);
+        var cuts = await StepFailedException.WrapFailureAsync("cluster/ is not applied", reading);
         if (Policy.RefusalBeforeApply(Policy.PartsFor(cuts), context.ListedRemovals) is { } refusal)
             throw new HeldBackException(refusal.Message, refusal.Remedy);
     }
 
-    private async Task<List<Removal>> ReadDeclaredCutsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    private async Task<List<Removal>> ReadDeclaredCutsAsync(
+        ProvisionedCluster cluster, List<Definition> ofNodes, CancellationToken cancellation)
     {
         var client = await cluster.ClientAsync(LoginUse, cancellation);
-        var cuts = await new RetentionCuts(client, context.Desired.Declared, context.Clock.Now, cancellation).FindAsync(RetentionBaseline);
-        return cuts.ConvertAll(cut => Removal.ForCut(cut));
+        var cuts = new RetentionCuts(client, context.Desired.Declared, context.Clock.Now, cancellation) { OfNodes = ofNodes };
+        return [.. (await cuts.FindAsync(RetentionBaseline)).Select(cut => Removal.ForCut(cut))];
     }
 
     /// <summary>Begins an outcome's summary with the result of <see cref="DescribeRevertAsync"/>, if there is one.</summary>

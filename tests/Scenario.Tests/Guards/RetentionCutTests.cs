@@ -91,8 +91,10 @@ public sealed class RetentionCutTests : LabScenario
         static string Using(string name) => $$""" "settings":{"index.lifecycle.name":"{{name}}"} """;
     }
 
-    [Fact]
-    public async Task ClusterSetting_ThatLimitsRetention_ListsOnlyTheStreamsThatKeepLess()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Setting_ThatLimitsRetention_ListsOnlyTheStreamsThatKeepLessAndAsksOnce(bool isInTheImage)
     {
         foreach (var (stream, retention) in new[] { ("brief", "30d"), ("events", "90d") })
         {
@@ -101,9 +103,13 @@ public sealed class RetentionCutTests : LabScenario
             await Lab.SendAsync("PUT", $"/_data_stream/{stream}");
         }
 
-        Lab.Copy.Write("cluster/settings.yml", "data_streams.lifecycle.retention.max: 30d");
+        const string setting = "data_streams.lifecycle.retention.max: 30d";
+        if (isInTheImage) Lab.SetNodeSetting(setting);
+        else Lab.Copy.Write("cluster/settings.yml", setting);
 
         Assert.Matches(@"90d → 30d, which affects the existing events\r?\n", await RefusalAsync());
+        await Lab.MustAsync($"Deploy {Confirm}");
+        await Lab.MustAsync("Deploy");
     }
 
     [Fact]

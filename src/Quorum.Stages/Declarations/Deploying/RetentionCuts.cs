@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Settings;
 using Quorum.Snapshots.Lifecycles;
 using Definitions = System.Collections.Generic.Dictionary<Quorum.Declarations.Id, Quorum.Declarations.Definition>;
 
 namespace Quorum.Declarations.Deploying;
 
-/// <summary>Finds the existing indices, data streams and snapshots that <c>cluster/</c> would let the cluster delete sooner.</summary>
+/// <summary>Finds the existing indices, data streams and snapshots that a deployment would let the cluster delete sooner.</summary>
 internal sealed class RetentionCuts(
     ElasticsearchClient client, IReadOnlyList<Definition> declared, DateTimeOffset now, CancellationToken cancellation)
 {
@@ -15,9 +16,16 @@ internal sealed class RetentionCuts(
 
     private static readonly Kind[] Kinds = [Kind.Slm, Kind.Ilm, Kind.Component, Kind.Template];
 
+    /// <summary>The result of <see cref="InNodeSettings"/>, if the nodes have yet to get those settings.</summary>
+    public IReadOnlyList<Definition> OfNodes { get; init; } = [];
+
     private Task<IReadOnlyList<IndexSettings>> Indices => field ??= client.IndexSettingsAsync(cancellation);
 
     public static bool MayHaveRetention(Definition definition) => Kinds.Contains(definition.Id.Kind) || IsRetentionSetting(definition.Id);
+
+    /// <summary>Returns the retentions in <c>elasticsearch.yml</c>, which apply unless a cluster setting overrides them.</summary>
+    public static List<Definition> InNodeSettings(QuorumSettings settings) =>
+        [.. DeclarationsReader.NodeSettings(settings).Select(each => SettingOf(each.Key, each.Value)).Where(MayHaveRetention)];
 
     /// <summary>
     /// Returns a short text for a restore's record: the folder's hash, and a mark for each declared retention that is not in effect yet.
@@ -58,6 +66,8 @@ internal sealed class RetentionCuts(
 
     private static bool IsRetentionSetting(Id id) => id.Kind == Kind.Setting && id.Name.StartsWith(SettingPrefix, StringComparison.Ordinal);
 
+    private static Definition SettingOf(string name, JsonNode value) => new(new(Kind.Setting, name), value);
+
     private static Definition KeepingAll(Id id) => new(id, new JsonObject());
 
     private static string MarkOf(Id id, bool isNew) => JsonTree.Hash($"{id} {isNew}")[..MarkLength];
@@ -75,13 +85,19 @@ internal sealed class RetentionCuts(
         await Task.WhenAll(readingSettings, readingKinds);
 
         var settings = (await readingSettings)["persistent"] as JsonObject ?? [];
-        var before = settings.Select(setting => new Definition(new(Kind.Setting, setting.Key), setting.Value!))
+        var before = settings.Select(setting => SettingOf(setting.Key, setting.Value!))
             .Concat((await readingKinds).SelectMany(definitions => definitions))
             .ToDictionary(each => each.Id);
 
         // A setting that Quorum applied returns to its default once its line is deleted.
         var kept = before.Values.Where(each => !IsRetentionSetting(each.Id) || !settings.ContainsKey(AppliedRecord.SettingOf(each.Id)));
-        return (before, declared.UnionBy(kept, each => each.Id).ToDictionary(each => each.Id));
+        var after = declared.UnionBy(kept.Concat(OfNodes), each => each.Id).ToDictionary(each => each.Id);
+        if (OfNodes.Count == 0) return (before, after);
+
+        var running = await client.EffectiveSettingsAsync(cancellation);
+        foreach (var id in OfNodes.Select(each => each.Id))
+            if (running.Explicit(id.Name) is { } value) before.TryAdd(id, SettingOf(id.Name, value));
+        return (before, after);
     }
 
     /// <summary>A template leaves existing indices alone, but it shapes the next index of a data stream or a rollover alias.</summary>
