@@ -1,6 +1,7 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Declarations;
 
@@ -68,8 +69,10 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
             if (dependents is []) return;
 
             var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(dependents))}";
-            var declareAdvice = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}";
-            warnings.Add(Problem.Warning(what, $"{declareAdvice}, then run {Advice.Deploy}"));
+            Remedy remedy = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}, then run {Advice.Deploy}";
+            if (kind == Kind.Ilm)
+                remedy = remedy.Then(LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", dependents));
+            warnings.Add(Problem.Warning(what, remedy));
         }
     }
 

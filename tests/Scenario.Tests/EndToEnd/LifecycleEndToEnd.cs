@@ -30,7 +30,7 @@ internal static class LifecycleEndToEnd
         Of<SavedPhaseTests>("ilm-status", "Status warns of a saved delete phase, and its command removes it",
             scenario => scenario.Status_OfAnIndexThatLostOnlyItsPolicySetting_WarnsUntilItsAdviceIsFollowed()),
         Of<SavedPhaseTests>("ilm-missing-policy", "a new policy that would delete a restored index gets a warning",
-            scenario => scenario.MissingPolicy_ThatWouldDeleteARestoredIndex_IsWarnedOfBeforeItIsDeployed()),
+            scenario => scenario.MissingPolicy_ThatWouldDeleteARestoredIndex_IsRefusedUntilTheIndexIsDetached()),
         Of<SavedPhaseTests>("ilm-race", "polls during a restore delete nothing",
             scenario => scenario.ExpiredIndices_WhileIlmPollsDuringTheRestore_AreAllKept()),
         Of<SavedPhaseTests>("ilm-origination", "an origination date decides the age of a restored index",

@@ -141,7 +141,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
-    public async Task MissingPolicy_ThatWouldDeleteARestoredIndex_IsWarnedOfBeforeItIsDeployed()
+    public async Task MissingPolicy_ThatWouldDeleteARestoredIndex_IsRefusedUntilTheIndexIsDetached()
     {
         await Ilm.CreateSnapshotAndExpireAsync("lost", "orders");
         await Lab.SendAsync("DELETE", "/_ilm/policy/lost");
@@ -150,7 +150,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         Lab.Copy.Write("cluster/ilm/lost.json", Ilm.Policy(Ilm.DeletePhase("1s")));
 
         Assert.Matches("lifecycle policy lost delete .*orders", (await Lab.MustAsync("Plan")).Output);
-        Assert.Contains("may delete orders at once", restore.Output);
+        Assert.Matches("(?s)Deploying is not safe.*which affects the existing orders", (await Lab.RunAsync("Deploy")).Output);
         await DetachAsAdvisedAsync(restore);
         Assert.DoesNotContain("lifecycle policy lost delete", (await Lab.MustAsync("Plan")).Output);
         await Lab.MustAsync("Deploy");
