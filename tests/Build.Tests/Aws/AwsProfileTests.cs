@@ -38,6 +38,7 @@ public sealed class AwsProfileTests
         // A second cluster with a NAT gateway in each zone does not fit the account.
         desk.Configure(Second, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
         desk.Configure(Second, $"\"InfraOptions\": \"{AwsAccount.InfraOptions};createGitHubProvider=false\"");
+        desk.Configure(Second, "\"RepositoryName\": \"quorum-prod/elasticsearch\"");
         await RunAsync($"./build.sh ProvisionInfra --profile prod >said 2>&1 || true\ncat said\ngit checkout -q {Second}\n"
             + "grep -q 'need 3 Elastic IPs, but the account already uses 3 of its quota of 5' said");
 
