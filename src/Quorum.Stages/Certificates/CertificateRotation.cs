@@ -18,9 +18,12 @@ public sealed class CertificateRotation(
 {
     /// <summary>
     /// Whether the client applications have restarted and loaded the new CA. Until they have, the rotation pauses before the nodes get
-    /// their new certificates. It does not pause if SSM has no application logins, because Quorum then knows of no clients.
+    /// their new certificates. It does not pause if the cluster has no clients.
     /// </summary>
     public bool ClientsRestarted { get; init; }
+
+    /// <summary>Returns true if the cluster has credentials that were made by hand, and are therefore not in SSM.</summary>
+    internal Func<CancellationToken, Task<bool>> HasOtherClients { get; init; } = _ => Task.FromResult(false);
 
     /// <summary>Returns the slots that ECS shows with other certificates or CAs than those of the given state.</summary>
     internal Func<TlsState, CancellationToken, Task<List<string>>> FindOutdatedSlots { get; init; } =
@@ -40,7 +43,7 @@ public sealed class CertificateRotation(
         if (state.Step == RotationStep.Trust)
         {
             state = await RollAsync(state, "roll 1 of 3: making every slot trust both the old and the new CA", cancellation);
-            if (!ClientsRestarted && state.Https is null && (await store.NamesAsync(names.Logins, cancellation)).Count > 0) return null;
+            if (!ClientsRestarted && state.Https is null && await HasClientsAsync(cancellation)) return null;
             state = await IssueAsync(state, cancellation);
         }
         if (state.Step == RotationStep.Certificates)
@@ -53,6 +56,9 @@ public sealed class CertificateRotation(
         await SaveAsync(state with { Step = null }, cancellation);
         return state.Signed?.Ends ?? clock.Now + CertificateAuthority.NodeValidity;
     }
+
+    private async Task<bool> HasClientsAsync(CancellationToken cancellation) =>
+        (await store.NamesAsync(names.Logins, cancellation)).Count > 0 || await HasOtherClients(cancellation);
 
     /// <summary>Rolls, and confirms the result in ECS. The next step would lock out any node that has missed this one.</summary>
     /// <returns>The SSM parameter <c>tls/state</c>, read again because the roll may have updated its certificate dates.</returns>

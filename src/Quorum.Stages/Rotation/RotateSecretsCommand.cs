@@ -136,8 +136,8 @@ internal sealed record RotateSecretsCommand : Command
     }
 
     /// <summary>
-    /// Adds a reminder to restart applications so that they load the new CA. The rotation itself waits only for applications that have a
-    /// login in SSM. It cannot detect others, such as those that use an API key created in Kibana.
+    /// Adds a reminder to restart applications so that they load the new CA. The rotation itself waits only if the cluster has users or
+    /// API keys. It cannot detect other clients, such as those that log in as <c>elastic</c>.
     /// </summary>
     private static StageOutcome WithClientRestartAdvice(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
@@ -155,6 +155,7 @@ internal sealed record RotateSecretsCommand : Command
         {
             ClientsRestarted = run.Settings.ClientsRestarted,
             FindOutdatedSlots = new CertificatesInEcs(cluster).OutdatedSlotsAsync,
+            HasOtherClients = cancellation => HasOtherCredentialsAsync(cluster, cancellation),
         };
 
         var validUntil = await rotation.RunAsync(run.Cancellation);
@@ -175,6 +176,14 @@ internal sealed record RotateSecretsCommand : Command
             // third roll.
             if (cluster.Kibana is { } kibana) await kibana.RedeployAsync(run.Progress, cancellation);
         }
+    }
+
+    private static async Task<bool> HasOtherCredentialsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var client = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        var users = (await client.UsersAsync([], cancellation)).Where(user => user.Enabled && user.Metadata["_reserved"] is null);
+        return users.Any(user => !user.Username.StartsWith("quorum-", StringComparison.Ordinal))
+            || (await client.ApiKeysAsync(cancellation)).Any(key => key.IsValidAt(cluster.Context.Clock.Now));
     }
 
     private StageOutcome FinishedOutcome(string rotatedUsers, DateTimeOffset validUntil) => StageOutcome.Changed(
