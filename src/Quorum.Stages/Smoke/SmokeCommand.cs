@@ -164,7 +164,10 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         if (permanentProblem is not null) return permanentProblem;
 
         var status = await cluster.Status.ReadOrNullAsync(cancellation);
-        if (status is not { Reshaping: [var description] }) return null;
+
+        // Without the logs, a permanent problem looks like a node that is merely missing. That problem says how to read them.
+        if (status is not { Reshaping: [var description] }) return status is { AreLogsDenied: true } ? status.Problem : null;
+
         return new($"The cluster is being reshaped: {description}", ShapeChange.FinishAdvice);
     }
 }

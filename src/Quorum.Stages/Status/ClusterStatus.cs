@@ -48,6 +48,9 @@ public sealed record ClusterStatus(
     [JsonInclude]
     internal IReadOnlyList<DiagnosedProblem> OtherProblems { get; init; } = [];
 
+    /// <inheritdoc cref="Symptoms.AreLogsDenied"/>
+    internal bool AreLogsDenied { get; init; }
+
     /// <summary>The commands that have begun to change the cluster and have not ended, with the newest first.</summary>
     [JsonInclude]
     internal IReadOnlyList<WorkRecord> UnderWay { get; init; } = [];

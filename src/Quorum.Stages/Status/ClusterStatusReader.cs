@@ -61,7 +61,12 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
 
         var problems = ProblemList.Of(symptoms, status.UnderWay);
-        status = status with { Problem = problems.ElementAtOrDefault(0), OtherProblems = [.. problems.Skip(1)] };
+        status = status with
+        {
+            Problem = problems.ElementAtOrDefault(0),
+            OtherProblems = [.. problems.Skip(1)],
+            AreLogsDenied = symptoms.AreLogsDenied,
+        };
 
         // Omit the disk forecast when there is a problem, so that its advice does not compete with the problem's next step.
         if (capacityReader is null || status.Problem is not null) return status;

@@ -82,7 +82,8 @@ internal static class MembershipProblems
         Remedy remedy =
             $"to look for errors in the master election, run {Advice.Logs}; if no node responds at all, "
                 + $"also check the connection from this machine to the nodes";
-        return new("no-master", "the slots are running, but no master responds", symptoms.WhyUnreachable, remedy, SlotPage);
+        var why = symptoms.WithLogsHint(symptoms.WhyUnreachable);
+        return new("no-master", "the slots are running, but no master responds", why, remedy, SlotPage);
     }
 
     /// <summary>Returns true for a slot that is outside the cluster and holds another cluster's data.</summary>

@@ -63,6 +63,8 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         {
             Infra = context.Settings.Infra,
             EcsReadError = EcsReadError,
+            AreLogsDenied = slots.Any(slot => slot.State is SlotState.Failing or SlotState.NotJoined)
+                && await new SlotLogs(context.Aws.Logs, cluster.Infra.LogGroup, context.Clock).AreDeniedAsync(cancellation),
             BootstrappedUuid = await site.Store.ReadBootstrappedAsync(cancellation),
             CurrentUuid = uuid,
             WhyUnreachable = observation.Nodes.Error ?? observation.Coordination.Error ?? "",

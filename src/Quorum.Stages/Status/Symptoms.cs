@@ -16,6 +16,9 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     /// <summary>The reason why ECS could not be read, or null if it responded.</summary>
     public string? EcsReadError { get; init; }
 
+    /// <summary>True if a node is outside the cluster, and this run's role may not read the logs that would say why.</summary>
+    public bool AreLogsDenied { get; init; }
+
     /// <summary>The cluster UUID that the first deployment recorded, or null if that deployment has not finished.</summary>
     public string? BootstrappedUuid { get; init; }
 
@@ -65,6 +68,14 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 
     /// <summary>The nodes that trust a CA that has been replaced.</summary>
     public IReadOnlyList<string> NodesWithPreviousCa { get; init; } = [];
+
+    /// <summary>Names the command in the reason, because the nightly workflow's issue shows the reason without the advice.</summary>
+    /// <param name="slot">Null for all slots.</param>
+    public string WithLogsHint(string why, string? slot = null)
+    {
+        var logs = slot is null ? Advice.Logs : Advice.Logs.With("--logs-of", slot);
+        return AreLogsDenied ? $"{why}; this role may not read the nodes' logs, but the deploy role may: {logs}" : why;
+    }
 }
 
 /// <param name="IsLost">No node of the cluster has a copy.</param>

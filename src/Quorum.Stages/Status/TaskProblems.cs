@@ -50,7 +50,8 @@ internal static class TaskProblems
         var remount = Advice.RefreshInstances.With("--slot-to-refresh", slot.Name);
         var hasLostItsMount = slot.Cause?.Contains("input/output error", StringComparison.OrdinalIgnoreCase) == true;
         var remedy = hasLostItsMount ? (Remedy)$"to remount the volume, run {remount}" : $"correct the cause, then run {Advice.Deploy}";
-        return new("not-starting", $"{slot.Name} does not start", $"{slot.Cause}", remedy, SlotPage) { Slot = slot.Name };
+        var why = symptoms.WithLogsHint($"{slot.Cause}", slot.Name);
+        return new("not-starting", $"{slot.Name} does not start", why, remedy, SlotPage) { Slot = slot.Name };
     }
 
     public static DiagnosedProblem? Starting(Symptoms symptoms)
@@ -67,7 +68,8 @@ internal static class TaskProblems
         var slot = SlotsIn(symptoms, SlotState.NotJoined).FirstOrDefault();
         if (slot is null) return null;
 
-        var why = slot.Cause ?? "the node's latest log lines show no cause";
+        var noCause = symptoms.AreLogsDenied ? "the cause is unknown" : "the node's latest log lines show no cause";
+        var why = symptoms.WithLogsHint(slot.Cause ?? noCause, slot.Name);
         Remedy remedy = Advice.Logs.With("--logs-of", slot.Name);
         return new("not-joined", $"{slot.Name} runs, but has not joined", why, remedy, SlotPage) { Slot = slot.Name };
     }

@@ -38,6 +38,14 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         return lines;
     }
 
+    /// <summary>Returns true if IAM denies reading the logs. IAM decides before the stream is looked up, so any name will do.</summary>
+    internal Task<bool> AreDeniedAsync(CancellationToken cancellation) => AwsFailures.OrElse(
+        failure => failure.InnerException is AmazonCloudWatchLogsException { ErrorCode: "AccessDeniedException" }, async () =>
+    {
+        await TailAsync("any", cancellation);
+        return false;
+    });
+
     /// <param name="slot">Null for all slots.</param>
     /// <param name="lines">The maximum number of lines to return.</param>
     /// <exception cref="StageException">The log group cannot be read.</exception>
