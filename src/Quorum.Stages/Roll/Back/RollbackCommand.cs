@@ -114,7 +114,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         return outcome.Advising($"{rollback.Notice.Ambiguity}; to roll back anyway, confirm it: {confirmedCommand}");
     }
 
-    private bool IsConfirmed(CommandRun run) => run.Results.Of<Confirmation>() is not null || run.Settings.Consent.ConfirmsThisRun(Confirm);
+    private bool IsConfirmed(CommandRun run) => run.Results.Of<Confirmation>() is not null || run.Settings.Consent.Confirms(Confirm);
 
     private static void Announce(CommandRun run, RollbackRun rollback)
     {
