@@ -222,9 +222,8 @@ internal sealed class StateRestore(RestoreSession session)
         var isFromThisCluster = await IsFromThisClusterAsync(plan);
         await new RestoredUsers(session).DisableRevivedAsync(record, isFromThisCluster);
 
-        var keyWarnings = await session.Keys!.InvalidateRevivedAsync(record.WorkingKeys, isFromThisCluster, Cancellation);
-        var loginWarnings = await logins.ReapplyAsync(isFromThisCluster, IsOlderThanSnapshotAsync, Cancellation);
-        foreach (var warning in loginWarnings.Concat(keyWarnings)) session.Warn(warning);
+        session.Problems.AddRange(await session.Keys!.InvalidateRevivedAsync(record, isFromThisCluster, Cancellation));
+        foreach (var warning in await logins.ReapplyAsync(isFromThisCluster, IsOlderThanSnapshotAsync, Cancellation)) session.Warn(warning);
 
         async Task<bool> IsOlderThanSnapshotAsync(string name)
         {

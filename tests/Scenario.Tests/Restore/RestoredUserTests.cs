@@ -58,6 +58,25 @@ public sealed class RestoredUserTests : LabScenario
         Assert.DoesNotContain("RestoreData", (await Lab.MustAsync("Status")).Output);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task ApiKeys_TooManyForTheRecord_AreListedAndFailAResumedRunUnlessTheyAreAnotherClusters(bool isAnotherCluster)
+    {
+        for (var number = 0; number < 200; number++) await Lab.SendAsync("POST", "/_security/api_key", $$"""{"name":"key-{{number}}"}""");
+        await Lab.MustAsync("Snapshot");
+        Lab.CopySnapshots("other");
+        await Lab.SendAsync("DELETE", "/_security/api_key", """{"name":"key-7"}""");
+        var command = isAnotherCluster ? $"{Restore} --restore-from other/" : Restore;
+        await Lab.KillAfterTheRestoreRequestAsync(command);
+
+        var run = await Lab.RunAsync(command);
+
+        Assert.Contains("key-7 (id ", run.Output);
+        Assert.Equal(isAnotherCluster, run.Succeeded);
+    }
+
     [Fact]
     public async Task Users_ThatAnOlderReleaseHasRestored_AreListedAndTheResumedRunFails()
     {

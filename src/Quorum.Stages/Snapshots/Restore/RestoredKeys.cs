@@ -1,6 +1,8 @@
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Logins;
+using Quorum.Running;
 using Quorum.Secrets;
 
 namespace Quorum.Snapshots.Restore;
@@ -28,13 +30,11 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     /// Invalidates the revoked API keys that a restore of the security index has made valid again. Call this method before deleting any
     /// restored user, because it looks up the keys' owners.
     /// </summary>
-    /// <param name="savedValidIds">The ids of the keys that were valid before the restore, or null if unknown.</param>
     /// <param name="isFromThisCluster">False when another cluster took the snapshot.</param>
-    /// <returns>Warnings.</returns>
-    public async Task<List<string>> InvalidateRevivedAsync(
-        string[]? savedValidIds, bool isFromThisCluster, CancellationToken cancellation)
+    /// <returns>Warnings, and an error if only the interruption of the restore hides which keys had been revoked.</returns>
+    public async Task<List<Problem>> InvalidateRevivedAsync(RestoreRecord record, bool isFromThisCluster, CancellationToken cancellation)
     {
-        var validIdsBefore = _validKeyIds ?? savedValidIds;
+        var validIdsBefore = _validKeyIds ?? record.WorkingKeys;
         var validNow = (await UnmanagedKeysAsync(cancellation)).Where(key => key.IsValidAt(now)).ToList();
         var revived = validNow.FindAll(key => validIdsBefore?.Contains(key.Id) != true);
 
@@ -45,20 +45,24 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         await superuser.InvalidateApiKeysAsync(revoked.ConvertAll(key => key.Id), cancellation);
 
         var lost = (validIdsBefore ?? []).Except(validNow.Select(key => key.Id));
-        var warnings = new List<string>();
-        Warn("the snapshot lacks these API keys, so they no longer work and must be created again", lost.Select(LostKeyName));
-        Warn("the restore made these revoked API keys valid, so Quorum has invalidated them again", revoked.Select(NameOf));
-        Warn(
+        var problems = new List<Problem>();
+        Report("the snapshot lacks these API keys, so they no longer work and must be created again", lost.Select(LostKeyName));
+        Report("the restore made these revoked API keys valid, so Quorum has invalidated them again", revoked.Select(NameOf));
+        Report(
             "a restore can make revoked API keys valid again. Review these restored keys, and invalidate any that should not work",
-            revived.Except(revoked).Select(NameOf));
-        return warnings;
+            revived.Except(revoked).Select(NameOf),
+            isWarning: !isFromThisCluster || record.HasLostSecurityIndex);
+        return problems;
 
-        void Warn(string what, IEnumerable<string> keys)
+        void Report(string what, IEnumerable<string> keys, bool isWarning = true)
         {
             var list = string.Join(", ", keys);
-            if (list.Length > 0) warnings.Add($"{what}: {list}");
+            if (list.Length > 0) problems.Add(new($"{what}: {list}", isWarning ? Remedy.None : InvalidateRemedy) { IsWarning = isWarning });
         }
     }
+
+    private static Remedy InvalidateRemedy =>
+        $"to invalidate a key: {Superuser.Curl("DELETE", "/_security/api_key").With("--curl-body", """{"ids":["ID"]}""")}";
 
     /// <summary>
     /// Chooses which restored API keys to invalidate when Quorum cannot tell exactly which had been revoked. Returns the keys that
