@@ -16,12 +16,6 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     /// </summary>
     public IReadOnlyList<string> CommitsSinceMergeBase { get; private init; } = [];
 
-    /// <summary>
-    /// Whether older Quorum releases also required <c>--confirm</c> to deploy a checkout that is outdated in this way. If so, a
-    /// confirmation in a parameters file stays valid, for compatibility. Otherwise, it must be on the command line.
-    /// </summary>
-    public bool NeededConfirmInOlderReleases { get; private init; }
-
     /// <summary>Whether the checkout is, or could be, older than the deployed commit.</summary>
     public bool MayBeOlder { get; private init; }
 
@@ -79,19 +73,12 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         {
             var unshallowAdvice =
                 $"get the history ({ShellCommand.Of("git fetch --unshallow")}; in a workflow, fetch-depth: 0), then {nextCommand}";
-            return new($"this clone is shallow and lacks {commitText}", unshallowAdvice)
-            {
-                NeededConfirmInOlderReleases = !isMainWorkflow,
-                MayBeOlder = true,
-            };
+            return PossiblyOlder($"this clone is shallow and lacks {commitText}", unshallowAdvice);
         }
 
         // On a workstation, the deployed commit may just not have been fetched. A workflow fetches everything, so there a missing commit
         // means that the history was rewritten.
-        var diverged = new Divergence($"this checkout does not contain {commitText}", UpdateAdvice())
-        {
-            NeededConfirmInOlderReleases = !isMainWorkflow,
-        };
+        var diverged = new Divergence($"this checkout does not contain {commitText}", UpdateAdvice());
         return mergeBase is not null || isMainWorkflow ? diverged.WithCommitsToSearch(checkout, mergeBase) : diverged;
 
         // Container jobs often run where git refuses to work. They are trusted as long as only commits of the main branch are deployed.
@@ -102,11 +89,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
             if (isMainWorkflow && !mayBeAHotfix) return null;
 
             var why = $"{cause.What}, so Quorum cannot tell whether it includes {commitText}";
-            return new(why, cause.Remedy.Then($"then {nextCommand}"))
-            {
-                NeededConfirmInOlderReleases = !isMainWorkflow,
-                MayBeOlder = !mayBeAHotfix,
-            };
+            return new(why, cause.Remedy.Then($"then {nextCommand}")) { MayBeOlder = !mayBeAHotfix };
         }
 
         // With a detached HEAD, git pull does not work.
@@ -120,8 +103,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         };
     }
 
-    private static Divergence PossiblyOlder(string why, Remedy fix) =>
-        new(why, fix) { NeededConfirmInOlderReleases = true, MayBeOlder = true };
+    private static Divergence PossiblyOlder(string why, Remedy fix) => new(why, fix) { MayBeOlder = true };
 
     private static Divergence ForDeployedEdits(
         DeployedCommit deployed, Checkout checkout, bool isMainWorkflow, bool areOwnEdits, Advice nextCommand)
@@ -134,8 +116,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         var why = $"it could undo changes that are deployed but not in git. "
             + $"The last deployment ran from {checkoutLabel} at commit {deployed.Commit}, with uncommitted edits or command-line options "
             + "(ignored files and environment variables count too)";
-        return new Divergence(why, fix) { NeededConfirmInOlderReleases = !isMainWorkflow, IsFromOwnEdits = areOwnEdits }
-            .WithCommitsToSearch(checkout, deployed.Newest.Id);
+        return new Divergence(why, fix) { IsFromOwnEdits = areOwnEdits }.WithCommitsToSearch(checkout, deployed.Newest.Id);
     }
 
     /// <param name="oldestCommit">The oldest commit to search, or null for the whole history.</param>

@@ -17,15 +17,10 @@ internal sealed record Removal(string Verb, string Name = "")
     /// <summary>Whether a retention cut concerns only logs or deleted files, and no index or snapshot.</summary>
     public bool SparesData { get; init; }
 
-    /// <summary>
-    /// Whether the change affects access control. Such a change can be confirmed only on the command line, not in a parameters file.
-    /// </summary>
+    /// <summary>Whether the change affects access control.</summary>
     public bool AffectsAccess { get; init; }
 
-    /// <summary>
-    /// Whether the deployment would overwrite a setting or file that was deployed from another checkout. Older Quorum releases did this
-    /// without asking for confirmation.
-    /// </summary>
+    /// <summary>Whether the deployment would overwrite a setting or file that was deployed from another checkout.</summary>
     public bool UndoesDeployedChange { get; private init; }
 
     /// <summary>The ID of the affected item, such as <c>user shop</c>, or null.</summary>

@@ -63,14 +63,8 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
         return unconfirmedPart is null ? null : NotAppliedError(unconfirmedPart.Divergence, Removal.Lines(AllOf(parts)), ConfirmRemedy);
     }
 
-    private bool IsConsented(ForeignChanges part)
-    {
-        var consent = settings.Consent;
-        var acceptsStoredConsent = part.Divergence.NeededConfirmInOlderReleases
-            && !part.Removals.Exists(removal => removal.AffectsAccess || removal.UndoesDeployedChange);
-        var isConfirmed = acceptsStoredConsent ? consent.Confirms(confirm) : consent.ConfirmsThisRun(confirm);
-        return isConfirmed || (part.AffectsStack && consent.AllowsThisRun(AllowStackRemovals));
-    }
+    private bool IsConsented(ForeignChanges part) =>
+        settings.Consent.Confirms(confirm) || (part.AffectsStack && settings.Consent.AllowsThisRun(AllowStackRemovals));
 
     private static StageException NotAppliedError(Divergence divergence, List<string> lines, Remedy overrideAdvice) =>
         new(Message("cluster/ was not applied", divergence, lines), RemedyOf(divergence, overrideAdvice));

@@ -44,7 +44,7 @@ internal sealed record RestorePlans(
     /// <exception cref="StageException">The restore cannot be undone, and was not confirmed.</exception>
     public void RequireConfirmed(string? confirm, Consent consent)
     {
-        if (!Replaced.IsEmpty && !consent.ConfirmsThisRun(confirm))
+        if (!Replaced.IsEmpty && !consent.Confirms(confirm))
             throw new StageException(
                 $"Nothing was changed: the restore needs confirmation, because {Words.List(Replaced.Names)} "
                     + "would be deleted first.",

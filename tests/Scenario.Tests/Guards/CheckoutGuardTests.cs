@@ -72,22 +72,6 @@ public sealed class CheckoutGuardTests : GuardScenario
     }
 
     [Fact]
-    public void Confirmation_InAFile_CoversOnlyPlainRemovalsAtAWorkstation()
-    {
-        Lab.Set("Confirm", Lab.ClusterName);
-        Lab.SetInfraOption("allow", "stack-removals");
-        var policy = new RemovalPolicy(Lab.Settings, Lab.ClusterName, Advice.Deploy);
-        var divergence = DivergenceFrom(UnknownCommit)!;
-        var plainRemoval = new Removal("remove", "logs");
-        var undoRemoval = Removal.ForUndoneChange(Manifest.Empty.ChangesTo(Manifest.OfSecrets([new("key", 1)]))[0]);
-
-        Assert.Null(policy.Refusal([new(divergence, [plainRemoval])]));
-        Assert.NotNull(policy.Refusal([new(new("a job is behind", "merge"), [plainRemoval]) { AffectsStack = true }]));
-        Assert.NotNull(policy.Refusal([new(divergence, [plainRemoval, plainRemoval with { AffectsAccess = true }])]));
-        Assert.NotNull(policy.Refusal([new(divergence, [undoRemoval])]));
-    }
-
-    [Fact]
     public void Master_IsTheMainBranchOnlyWithoutABranchNamedMain()
     {
         Lab.Commit("Begin");

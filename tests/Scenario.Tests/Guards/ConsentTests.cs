@@ -27,7 +27,7 @@ public sealed class ConsentTests : LabScenario
         string[] clusters = [Lab.ClusterName, $"{Lab.ClusterName}-2", Lab.ClusterName[..^1], ""];
         string[] names = ["forget-role", "forget-role-task", "forget"];
 
-        Assert.Equal(Lab.ClusterName, Assert.Single(clusters, consent.ConfirmsThisRun));
+        Assert.Equal(Lab.ClusterName, Assert.Single(clusters, consent.Confirms));
         Assert.Equal("forget-role", Assert.Single(names, consent.AllowsThisRun));
     }
 
@@ -80,11 +80,10 @@ public sealed class ConsentTests : LabScenario
     }
 
     [Fact]
-    public async Task Removal_ConfirmedInAFile_PassesOnlyAtAWorkstationAndWithoutAChangeOfAccess()
+    public async Task Removal_AllowedInAFile_NeedsTypedConsentAtAWorkstationAndInAJob()
     {
         Lab.SetInfraOption("logRetentionDays", "7");
         Lab.SetInfraOption("allow", "stack-removals");
-        Lab.Set("Confirm", Lab.ClusterName);
         var older = Lab.Commit("Begin");
         Lab.Commit("Continue");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
@@ -95,7 +94,7 @@ public sealed class ConsentTests : LabScenario
         Assert.NotNull(await RefusalAsync(Lab.Settings));
         Assert.Null(await RefusalAsync(CommandLineSettings));
         Assert.Null(await RefusalAsync(Lab.Settings, Lab.ClusterName));
-        Assert.Contains("allow access from 203.0.113.0/24", await RefusalAsync(withAccess, Lab.ClusterName));
+        Assert.Contains("allow access from 203.0.113.0/24", await RefusalAsync(withAccess));
 
         Lab.Commit("Diverge");
         var job = new Dictionary<string, string>
@@ -105,7 +104,7 @@ public sealed class ConsentTests : LabScenario
             ["GITHUB_REF"] = "refs/heads/main",
         };
         Invocation.Current = new(Lab.Profile, [], []) { GetVariable = job.GetValueOrDefault };
-        Assert.Contains("shorten the retention", await RefusalAsync(Lab.Settings, Lab.ClusterName));
+        Assert.Contains("shorten the retention", await RefusalAsync(Lab.Settings));
     }
 
     [Fact]

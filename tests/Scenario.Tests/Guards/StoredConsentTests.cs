@@ -39,6 +39,19 @@ public sealed class StoredConsentTests : LabScenario
         Assert.Contains(Lab.Books, await Lab.SendAsync("GET", "/_cat/indices?format=json"));
     }
 
+    [Fact]
+    public async Task Deploy_FromACheckoutThatIsBehind_IsNotConfirmedByAFile()
+    {
+        Lab.Set("Confirm", Lab.ClusterName);
+        var older = Lab.Commit("Begin");
+        Lab.Copy.Write("cluster/ingest/tidy.json", """{"processors":[]}""");
+        Lab.Commit("Add a pipeline");
+        await Lab.MustAsync("Deploy");
+        Lab.SwitchTo(older);
+
+        Assert.Contains("pipeline tidy", (await Lab.FailureOfAsync("Deploy")).Summary);
+    }
+
     private async Task<int> VolumeCountAsync()
     {
         using var aws = new Aws.AwsClients(Lab.Settings, Lab.Clock);

@@ -32,9 +32,6 @@ internal sealed class Consent(QuorumSettings settings)
     /// <param name="confirmation">The value of <c>--confirm</c>, or the user's reply to a prompt.</param>
     public bool Confirms(string? confirmation) => confirmation == settings.ClusterName;
 
-    /// <summary>Works like <see cref="Confirms"/>, but ignores a confirmation that is stored in a parameters file.</summary>
-    public bool ConfirmsThisRun(string? confirmation) => Confirms(confirmation) && settings.Origin?.FileOf("Confirm") is null;
-
     /// <summary>
     /// Returns whether the user passed <c>--allow NAME</c>. Call this only when the run needs that approval, because the call suppresses
     /// the warning about an unneeded <c>--allow</c>.
