@@ -72,6 +72,7 @@ internal static class EarlierResults
         string[] ownFiles = command switch
         {
             PushToEcrCommand => [Sbom.FileName, $"kibana-{Sbom.FileName}"],
+            RollServiceCommand => ["Logins.json", "RenewDue.json"],
             SmokeCommand => ["smoke.json"],
             PlanCommand => ["plan.json", "topology.mmd"],
             VerifyCommand => ["verify-checks.json"],

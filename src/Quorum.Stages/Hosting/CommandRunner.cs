@@ -30,6 +30,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _heldLock;
     private Exception? _failure;
+    private Command? _firstIncomplete;
     private StopReason? _stopReason;
     private RunDeadline? _deadline;
 
@@ -83,8 +84,10 @@ internal sealed class CommandRunner : IAsyncDisposable
         await AdoptSettingsAsync();
         try
         {
-            return await _display.ShowAsync(
+            var outcome = await _display.ShowAsync(
                 command, Context, output => PreviewOrExecuteAsync(command, output, interrupt), interrupt);
+            await FailForShortfallsAsync(command, interrupt);
+            return outcome;
         }
         catch (Exception)
         {
@@ -167,6 +170,15 @@ internal sealed class CommandRunner : IAsyncDisposable
         {
             Context.Facts.IsCaching = false;
         }
+    }
+
+    /// <summary>After the run's last command, fails the first command that had to leave a part of its work undone.</summary>
+    private async Task FailForShortfallsAsync(Command finished, CancellationToken interrupt)
+    {
+        if (Context.Shortfalls.ToException() is not { } failure) return;
+
+        _firstIncomplete ??= finished;
+        if (finished.Name == _plan[^1].Name) await _display.ShowAsync(_firstIncomplete, Context, _ => throw failure, interrupt);
     }
 
     private StopReason StopReasonOf(Command command, Exception failure, CancellationToken interrupt)

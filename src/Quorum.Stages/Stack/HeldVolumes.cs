@@ -38,14 +38,16 @@ internal sealed partial class HeldVolumes(StageContext context)
         return settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
     };
 
-    public StageOutcome WithWarning(StageOutcome outcome)
+    /// <summary>Failing at once would block every roll until EBS allows the change, which can take a day.</summary>
+    public StageOutcome AddShortfallTo(StageOutcome outcome)
     {
         if (_reasons.Count == 0) return outcome;
 
         var volumes = Words.List(_reasons.Keys.Select(DriftGuard.VolumeOf));
-        var warning = $"EBS refuses to change {volumes} now ({Words.List(_reasons.Values.Distinct())}). All other changes were applied";
-        return outcome.Warn(warning)
-            .Advising($"EBS allows four changes per volume in 24 hours, one at a time; try again later with {Advice.ProvisionInfra}");
+        var problem = new Problem(
+            $"EBS refuses to change {volumes} now ({Words.List(_reasons.Values.Distinct())}). All other changes were applied",
+            $"EBS allows four changes per volume in 24 hours, one at a time; try again later with {Advice.ProvisionInfra}");
+        return context.Shortfalls.Add(outcome, problem);
     }
 
     private async Task<Dictionary<string, HeldVolume>> ReadAsync(CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.ApiModels;
 
 namespace Quorum.Scenarios.Outages;
@@ -115,16 +116,19 @@ public sealed class OutageRecoveryTests : LabScenario
     }
 
     [Fact]
-    public async Task Deploy_WhileEbsRefusesOneEnlargement_AppliesAllElseAndTriesAgainLater()
+    public async Task Deploy_WhileEbsRefusesOneEnlargement_AppliesAllElseThenFailsUntilItIsTriedAgain()
     {
         var slot = new AffectedSlot(Lab, "es-b1");
         slot.Faults.ModifyingVolumes.Add(slot.Volume.Id);
         Lab.Set("VolumeSize", "40");
         Lab.Set("SlotsPerZone", "2");
 
-        var deployment = await Lab.MustAsync("Deploy");
+        var failure = await Lab.FailureOfAsync("Deploy");
 
-        Assert.Contains("EBS refuses to change es-b1-data now", deployment.Output);
+        Assert.StartsWith("EBS refuses to change es-b1-data now", failure.Summary);
+        Assert.Contains(Lab.LastReport().Stages, stage => stage is { Stage: "SmokeTestCluster", Result: not StageResult.Failed });
+        Assert.Null((await Lab.StatusAsync()).Problem);
+        Assert.StartsWith("EBS refuses", (await Lab.FailureOfAsync("ProvisionInfra")).Summary);
         Assert.Equal([20, 40, 40, 40, 40, 40], slot.Inventory.Volumes.Select(volume => volume.SizeGiB).Order());
         slot.Faults.ModifyingVolumes.Clear();
         await Lab.MustAsync("ProvisionInfra");

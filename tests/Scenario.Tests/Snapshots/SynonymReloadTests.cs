@@ -39,6 +39,19 @@ public sealed class SynonymReloadTests : LabScenario
     }
 
     [Fact]
+    public async Task Reload_ThatFails_FailsTheCommandAfterItsOtherWork()
+    {
+        await Lab.StopAsync(Slots);
+        Lab.Conditions.LosesResponse = request => request.Contains("_reload_search_analyzers", StringComparison.Ordinal);
+
+        var failure = await Lab.FailureOfAsync("StartSlots");
+
+        Assert.StartsWith("searches in products may ignore synonyms", failure.Summary);
+        Assert.Contains("Failed", File.ReadAllText(Lab.PathOf("artifacts/StartSlots.json")));
+        Assert.Empty((await Lab.UntilAsync(Lab.IsGreenAndComplete)).UnderWay);
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roll_OfAClusterThatKeepsItsMaster_LeavesTheCacheAlone()
     {

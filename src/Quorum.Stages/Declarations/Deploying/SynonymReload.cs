@@ -17,7 +17,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Reloads the synonyms and adds the result to the outcome. A failure is only a warning, because the command's main work has succeeded.
+    /// Reloads the synonyms and adds the result to the outcome. A failure does not stop the command's other work.
     /// </summary>
     public async Task<StageOutcome> AddToAsync(StageOutcome outcome, CancellationToken cancellation)
     {
@@ -32,11 +32,11 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
             await client.ReloadSynonymsAsync(indices, cancellation);
             return isReady
                 ? outcome.With("Synonyms", $"reloaded in {RestoreSelection.Listed(indices)}")
-                : WithReloadWarning(outcome, indices);
+                : WithShortfall(outcome, indices);
         }
         catch (Exception e) when (e.IsRemoteFailure)
         {
-            return indices is [] ? outcome : WithReloadWarning(outcome, indices);
+            return indices is [] ? outcome : WithShortfall(outcome, indices);
         }
 
         async Task<bool> TryListIndicesAsync(ElasticsearchClient client)
@@ -58,9 +58,9 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     private static bool UsesSynonyms(IndexSettings index) =>
         !index.IsClosed && index.All.Any(setting => Definition.ReferenceInSetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
-    private static StageOutcome WithReloadWarning(StageOutcome outcome, List<string> indices) => outcome.Warn(
-        $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard. "
-            + $"Once the cluster is green, reload them as described in {Advice.Docs("synonyms")}");
+    private StageOutcome WithShortfall(StageOutcome outcome, List<string> indices) => cluster.Context.Shortfalls.Add(outcome, new(
+        $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard",
+        $"once the cluster is green, reload them as described in {Advice.Docs("synonyms")}"));
 
     /// <summary>
     /// Returns whether synonyms can be reloaded now. The synonyms index must be available, and the given indices must have no initializing
