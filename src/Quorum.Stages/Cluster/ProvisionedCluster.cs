@@ -28,7 +28,8 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     internal StageContext Context => context;
 
     internal RollSite Site => LazyInitializer.EnsureInitialized(
-        ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, context.Deployed, Connections.SlotsWithDnsAsync));
+        ref field,
+        () => new(context.Aws, context.Settings, Infra, context.Clock, context.Deployed.ReadAsync, Connections.SlotsWithDnsAsync));
 
     internal SpotSlots Spot => new(context.Aws, Site.PresentGoal);
 

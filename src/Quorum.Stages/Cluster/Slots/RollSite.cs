@@ -18,7 +18,7 @@ namespace Quorum.Cluster.Slots;
 /// <summary>What a roll needs from AWS: where the slots are, and which revision each should have.</summary>
 /// <param name="getSlotsWithDns">Gives the slots whose names may be looked up.</param>
 internal sealed class RollSite(
-    AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock, DeployedStore deployed,
+    AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock, Func<CancellationToken, Task<Deployed>> readDeployed,
     Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> getSlotsWithDns)
 {
     private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
@@ -96,7 +96,7 @@ internal sealed class RollSite(
     {
         var names = new SecretNames(infra.ParameterPath, infra.ClusterName);
         var stored = await SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), names, version, cancellation);
-        var withheld = (await deployed.ReadAsync(cancellation)).SecretsToWithhold(settings);
+        var withheld = (await readDeployed(cancellation)).SecretsToWithhold(settings);
         return new(stored.Versions.Except(withheld).ToDictionary());
     }
 
