@@ -29,14 +29,14 @@ public sealed class CompleteOutputTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task BriefPlan_SinceAnEarlierOne_KeepsTheWarningsAboutFiles()
     {
-        Lab.Copy.Write("cluster/ingest/zip.yml", "processors: [set: {field: zip, value: 007}]");
+        Lab.Copy.Write("cluster/scripts/zip.json", """{"script":{"lang":"painless","source":"1","params":{"zip":7}}}""");
         await Lab.MustAsync("Plan");
         Assert.DoesNotContain("[redacted]", File.ReadAllText(Lab.PathOf("artifacts/plan.json")));
 
         var plan = await Lab.RunAsync(["Plan", "--since", "artifacts/plan.json"], WideTerminal);
 
         Assert.Contains("To see the complete plan", plan.Output);
-        Assert.Contains("warning: cluster/ingest/zip.yml line 1", plan.Output);
+        Assert.Contains("warning: cluster/scripts/zip.json line 1", plan.Output);
     }
 
     [Theory]

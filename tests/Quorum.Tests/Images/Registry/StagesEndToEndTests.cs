@@ -117,7 +117,8 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         var gone = changed with { Tag = "quorum-gone", Digest = image.Digest };
         Assert.Contains("is gone now", (await Assert.ThrowsAsync<StageException>(() => PushAsync(gone))).Message);
         root.Write("images/elasticsearch/Dockerfile", "FROM scratch\nCOPY --chmod=755 config/ /config/\n");
-        Assert.Contains("Dockerfile line 2", (await Assert.ThrowsAsync<StageException>(() => BuildAsync(StageResult.Changed))).Message);
+        var refusal = await Assert.ThrowsAsync<History.HeldBackException>(() => BuildAsync(StageResult.Changed));
+        Assert.Contains("Dockerfile line 2", refusal.Message);
     }
 
     [Fact]
