@@ -275,6 +275,13 @@ public sealed partial record InfraConfig
     public bool Kibana { get; init; }
 
     [Option(
+        "set only by Quorum, if the parameter files set `ClusterAccess` to `direct`; opens Kibana's port 5601 to `clients`",
+        RequiresKey = "kibana",
+        IsSetByPipeline = true,
+        OmitIfDefault = true)]
+    internal bool KibanaForClients { get; init; }
+
+    [Option(
         "memory of [Kibana's task](../tasks/slow-dashboards.md) in GiB, 2 to 16",
         Example = "4",
         RequiresKey = "kibana",
@@ -328,10 +335,10 @@ public sealed partial record InfraConfig
     [Option("the GitHub environment whose workflows may assume the deploy role", Example = "live")]
     public string GitHubEnvironment { get; init; } = "production";
 
-    [Option("the branch whose workflows may assume the nightly role, which is read-only", Example = "trunk")]
+    [Option("the only branch whose workflows may assume the deploy role", Example = "trunk")]
     public string GitHubBranch { get; init; } = "main";
 
-    [Option("lets pull requests run Plan with a read-only IAM role; meant for staging, as unreviewed code can then read the nodes' logs")]
+    [Option("lets pull requests run Plan with a read-only IAM role; meant for staging, as unreviewed code can then read its settings")]
     public bool GitHubPlans { get; init; }
 
     [Option("creates GitHub's OIDC provider; set to `false` if the account already has it")]

@@ -16,7 +16,8 @@ internal static class TrustedBranch
     {
         var writesTrust = settings.Infra.GitHubRepository != "" && plan.Steps.Any(step => step.Name == DriftGuard.DeployRole);
         var currentTrust = stack.Named(DriftGuard.DeployRole)?.Text("assumeRolePolicy") ?? "";
-        if (!writesTrust || currentTrust.Contains($"\"refs/heads/{Default}\"", StringComparison.Ordinal) || IsSet(settings)) return;
+        if (!writesTrust || currentTrust.Contains($"\"refs/heads/{Default}\"", StringComparison.Ordinal)) return;
+        if (settings.Infra.GitHubBranch != Default || settings.Origin?.SetsOption(Option) == true) return;
 
         var checkout = new Checkout(settings.Root);
         if (checkout.Head() is null || checkout.HasBranch(Default)) return;
@@ -28,8 +29,4 @@ internal static class TrustedBranch
             $"name the branch that deploys in {InfraOptions.Parameter} of {ParameterFile.For(settings.Profile)}, "
                 + $"such as \"{Option}\": \"{branch}\", then {Advice.Rerun}");
     }
-
-    private static bool IsSet(QuorumSettings settings) =>
-        settings.Infra.GitHubBranch != Default
-        || ProfileFiles.ValuesOf(settings, InfraOptions.Parameter).Any(options => options.Contains(Option, StringComparison.Ordinal));
 }

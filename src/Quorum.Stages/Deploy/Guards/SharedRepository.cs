@@ -29,7 +29,7 @@ internal static class SharedRepository
     {
         var owners = tags
             .Where(tag => tag.StartsWith(LifecyclePolicy.KeepPrefix, StringComparison.Ordinal))
-            .Select(tag => tag.Split("_for_") is [_, var cluster] ? cluster : "a cluster of an earlier release")
+            .Select(tag => ImageRetention.ClusterOf(tag) ?? "a cluster of an earlier release")
             .Except([settings.ClusterName])
             .ToList();
         return owners.Count == 0 ? null : new(

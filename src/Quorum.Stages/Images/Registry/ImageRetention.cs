@@ -113,7 +113,7 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
         return (own, IsShared: own.Count == 0 || foreign.Any());
     }
 
-    private static string? ClusterOf(string tag) => tag.Split(ClusterMark) is [_, var cluster] ? cluster : null;
+    internal static string? ClusterOf(string tag) => tag.Split(ClusterMark) is [_, var cluster] ? cluster : null;
 
     private static IEnumerable<string> KeepTags(ImageDetail image) =>
         (image.ImageTags ?? []).Where(tag => tag.StartsWith(LifecyclePolicy.KeepPrefix, StringComparison.Ordinal));

@@ -29,6 +29,9 @@ public sealed record BuildInput(
     /// <summary>The values of the command line, and those of environment variables that differ from what the files say.</summary>
     internal IReadOnlyList<GivenValue> Overrides { get; init; } = [];
 
+    /// <summary>The values of the parameters files, even if they are overridden, with the highest precedence first.</summary>
+    internal IReadOnlyList<GivenValue> FileValues { get; init; } = [];
+
     /// <summary>The refused arguments whose probable meaning is known. <see cref="Values"/> has that meaning in their place.</summary>
     internal IReadOnlyList<InputProblem> GuessedProblems { get; init; } = [];
 

@@ -44,6 +44,7 @@ public static class InputReader
             WantsAllHelp = commandLine.WantsAllHelp,
             GuessedProblems = commandLine.GuessedProblems,
             Overrides = overrides,
+            FileValues = [.. fileValues.Select(value => value.Normalized(build))],
             WithFiles = (readFile, names) => Read(build, sources with { ReadFile = readFile }, names),
         };
 

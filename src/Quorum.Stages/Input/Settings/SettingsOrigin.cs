@@ -10,16 +10,19 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
     /// <summary>The values of <c>--allow</c> that a safety check has needed so far in this run.</summary>
     public HashSet<string> UsedConsent { get; } = [];
 
-    /// <summary>Returns the file that sets a parameter, or null if the value does not come from a file.</summary>
-    public InputPlace? FileOf(string parameter) => FileOf(input.Of(parameter).FirstOrDefault(value => value.Text.Length > 0));
-
     /// <summary>
     /// The parameters file that this run's <c>--allow</c> list comes from, or null if the list is not from a file. The list is read from
     /// the Allow parameter or, if Allow is not set, from <c>allow=</c> in InfraOptions.
     /// </summary>
     public InputPlace? AllowListFile => input.Text("Allow") is [_, ..]
-        ? FileOf("Allow")
-        : FileOf(input.Of(InfraOptions.Parameter).FirstOrDefault(HasAllow));
+        ? FileOf(input.Of("Allow").First())
+        : FileOf(input.Of(InfraOptions.Parameter).FirstOrDefault(options => HasKey(options, "allow")));
+
+    /// <summary>Returns the value that the files give a parameter, whatever the run's options and variables say.</summary>
+    public string? TextInFiles(string parameter) => input.FileValues.FirstOrDefault(value => value.Parameter.Name == parameter)?.Text;
+
+    /// <summary>Returns whether any source sets this key of InfraOptions, even if only to its default.</summary>
+    public bool SetsOption(string key) => input.Of(InfraOptions.Parameter).Any(options => HasKey(options, key));
 
     /// <summary>Returns the settings as the run's input gave them, before any command adjusted them.</summary>
     public QuorumSettings AsGiven() => read(input);
@@ -48,6 +51,6 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
 
     private static InputPlace? FileOf(GivenValue? value) => value?.Place is { IsFile: true } file ? file : null;
 
-    private static bool HasAllow(GivenValue options) =>
-        InfraOptions.Pairs(options.Text).Any(pair => pair.StartsWith("allow=", StringComparison.Ordinal));
+    private static bool HasKey(GivenValue options, string key) =>
+        InfraOptions.Pairs(options.Text).Any(pair => pair.StartsWith($"{key}=", StringComparison.Ordinal));
 }
