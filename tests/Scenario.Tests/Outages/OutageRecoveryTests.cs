@@ -1,5 +1,5 @@
-using Quorum.Foundation;
 using Quorum.ApiModels;
+using Quorum.Foundation;
 
 namespace Quorum.Scenarios.Outages;
 
