@@ -29,8 +29,10 @@ public sealed class KibanaProviderTests
 
         var moved = await account.ApplyAsync(plain with { KibanaHost = Host, KibanaTargetGroup = $"{group}" });
 
-        Assert.Equal(["update policy-deploy-kibana"], StepsOtherThan("delete", moved));
-        Assert.Equal(added.Select(step => step.Name).Order(), moved.Select(step => step.Name).Order());
+        // A team's own load balancer reaches Kibana through the security group clients.
+        string[] opened = ["clients-kibana-in", "clients-kibana-out"];
+        Assert.Equal([.. opened.Select(rule => $"create {rule}"), "update policy-deploy-kibana"], StepsOtherThan("delete", moved).Order());
+        Assert.Equal(added.Select(step => step.Name).Concat(opened).Order(), moved.Select(step => step.Name).Order());
     }
 
     private static IEnumerable<string> StepsOtherThan(string action, List<PlannedStep> steps) =>
