@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -9,6 +10,7 @@ using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
+using Quorum.Status;
 using DesiredStatus = Amazon.ECS.DesiredStatus;
 
 namespace Quorum.Testing;
@@ -46,10 +48,10 @@ internal sealed partial class Lab
     public async Task<T> OnClusterAsync<T>(Func<StageContext, ProvisionedCluster, Task<T>> work, QuorumSettings? settings = null)
     {
         using var context = new StageContext(settings ?? Settings, Clock);
-        return await work(context, await context.ReadClusterAsync(Cancellation));
+        return await work(context, await context.FindClusterAsync(Cancellation));
     }
 
-    public Task<ClusterStatus> StatusAsync() => OnClusterAsync(cluster => cluster.StatusAsync(Cancellation));
+    public Task<ClusterStatus> StatusAsync() => OnClusterAsync(cluster => cluster.Status.ReadAsync(Cancellation));
 
     /// <summary>Waits between two polls. Throws if the scenario has exceeded its time limit.</summary>
     /// <remarks>Real nodes are polled less often, because each poll opens TLS connections that take CPU time from starting nodes.</remarks>
@@ -64,7 +66,7 @@ internal sealed partial class Lab
     {
         while (true)
         {
-            var status = await OnClusterAsync(cluster => cluster.StatusOrNullAsync(Cancellation));
+            var status = await OnClusterAsync(cluster => cluster.Status.ReadOrNullAsync(Cancellation));
             if (status is not null && condition(status)) return status;
 
             await PauseAsync();
@@ -178,7 +180,7 @@ internal sealed partial class Lab
     {
         var context = new StageContext(settings, Clock);
         _contexts.Enqueue(context);
-        return context.ReadClusterAsync(Cancellation);
+        return context.FindClusterAsync(Cancellation);
     }
 
     private void CloseContexts()

@@ -24,7 +24,7 @@ internal static class LocalDeployment
             new SmokeTestClusterCommand(settings.Root, Since: null, settings.WriteProbe),
         ];
 
-        await using var runner = new CommandRunner(settings, SystemClock.Instance, stages, new ProgramDisplay(progress));
+        await using var runner = new CommandRunner(settings, SystemClock.Instance, stages, new NoOutput { Progress = progress });
         foreach (var stage in stages) await runner.RunAsync(stage, cancellation);
     }
 }

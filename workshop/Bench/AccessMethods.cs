@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Aws;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Secrets;
 
@@ -88,7 +89,7 @@ internal static partial class AccessMethods
     private static async Task FillAsync(Sandbox sandbox)
     {
         using var context = sandbox.Context();
-        var client = await (await context.ReadClusterAsync(default)).ClientAsync(ClusterUse.Admin, default);
+        var client = await (await context.FindClusterAsync(default)).ClientAsync(ClusterUse.Admin, default);
         await client.CreateIndexAsync("books", shards: 2, replicas: 1, default);
         var books = Enumerable.Range(1, Documents).Select(number => KeyValuePair.Create($"{number}", $$"""{"title":"Book {{number}}"}"""));
         foreach (var batch in books.Chunk(BulkSize)) await client.BulkCreateAsync("books", batch, default);

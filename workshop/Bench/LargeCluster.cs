@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorum.Access;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Roll;
@@ -20,7 +21,7 @@ internal static class LargeCluster
         await using var sandbox = new Sandbox(bench.Root, "simulated", "--slots-per-zone", $"{SlotsPerZone}");
         await sandbox.BuildAsync("Deploy");
         using var context = sandbox.Context();
-        var cluster = await context.ReadClusterAsync(default);
+        var cluster = await context.FindClusterAsync(default);
         var login = await cluster.LoginAsync(ClusterUse.Admin, default);
         var meter = new TrafficMeter(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
         using var http = new HttpClient(meter) { Timeout = Timeout.InfiniteTimeSpan };

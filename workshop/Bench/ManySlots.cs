@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Quorum.Access;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Secrets;
@@ -33,7 +34,7 @@ internal static partial class ManySlots
     private static async Task FillAsync(Sandbox sandbox)
     {
         using var context = sandbox.Context();
-        var cluster = await context.ReadClusterAsync(default);
+        var cluster = await context.FindClusterAsync(default);
         var login = await cluster.LoginAsync(ClusterUse.Admin, default);
         using var http = new HttpMessageInvoker(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
         var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenTimeout });

@@ -14,7 +14,7 @@ using Quorum.Secrets;
 namespace Quorum.Pipeline;
 
 /// <summary>A cluster whose infrastructure exists. It provides the cluster's connections, secrets, slots and logs.</summary>
-public sealed partial class ProvisionedCluster(StageContext context, InfraOutputs infra)
+public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 {
     private readonly ConcurrentDictionary<(ClusterLogin?, string), ElasticsearchClient> _clients = [];
 

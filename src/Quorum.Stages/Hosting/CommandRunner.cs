@@ -26,7 +26,6 @@ internal sealed class CommandRunner : IAsyncDisposable
     private readonly IDisplay _display;
     private readonly WorkRecorder _workRecorder;
     private readonly GitAnswers _gitAnswers;
-    private readonly bool _ownsContext;
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _heldLock;
     private Exception? _failure;
@@ -36,22 +35,12 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
     public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
-        : this(new StageContext(settings, clock), plan, display) => _ownsContext = true;
-
-    /// <summary>
-    /// Creates a runner on a context that the caller owns. The caller must dispose of the context and manage the embedded AWS.
-    /// </summary>
-    public CommandRunner(StageContext context, IReadOnlyList<Command> plan, IDisplay display)
     {
-        Context = context;
+        Context = new(settings, clock);
         _plan = plan;
         _display = display;
         _workRecorder = new(plan);
-        _gitAnswers = new(context.PlainClock);
-
-        // Discard the cached configuration, because the context may be reused from an earlier run, and files may have changed since.
-        context.RemoveSingleton<Configuration>();
-        context.RemoveSingleton<CheckoutReview>();
+        _gitAnswers = new(clock);
     }
 
     /// <summary>Whether each command only reports what it would do, without changing anything.</summary>
@@ -65,7 +54,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     public StageContext Context { get; private set; }
 
-    public RunResults Results { get; init; } = new();
+    public RunResults Results { get; } = new();
 
     /// <summary>The purpose of the run and the reason it stopped, for the first lines of the summary.</summary>
     public RunSubject Subject => new()
@@ -99,7 +88,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await ReleaseLockAsync();
-        if (_ownsContext) Context.Dispose();
+        Context.Dispose();
     }
 
     private static IEnumerable<InputProblem> ProblemsOf(Command command)
@@ -132,13 +121,11 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> PreviewOrExecuteAsync(Command command, IOutput output, CancellationToken interrupt)
     {
-        // Cancel the command if the run loses the cluster's lock. Do not do this for a StageContext that the caller supplied: the caller
-        // may reuse it, and every later command would be cancelled too.
-        var lockLost = _ownsContext ? Context.Lock.LockLostToken : CancellationToken.None;
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
+        // Cancel the command if the run loses the cluster's lock.
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(interrupt, Context.Lock.LockLostToken);
         var run = new CommandRun(Context, Results, output, cancellation.Token) { DeploysTheCheckout = Subject.DeployTarget is not null };
-        if (_ownsContext) Context.Say = output.Say;
-        if (!_ownsContext || HasOtherTargets || !command.UsesFactCache) Context.Facts.Discard();
+        Context.Say = output.Say;
+        if (HasOtherTargets || !command.UsesFactCache) Context.Facts.Discard();
         Context.Facts.IsCaching = command.UsesFactCache;
 
         var keepsTheCheckout = command is BuildImageCommand or { DeployTarget: not null } or { Effect: Effect.Reads };
@@ -193,7 +180,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)
     {
-        if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
+        if (command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
         var outcome = await command.PreviewAsync(run);
         if (command.HoldsLock) await AllGuards.RequireAsync(new(run) { IsPreview = true }, GuardPoint.AnyChange);
         return await WorkRecorder.PreviewAsync(command, run, outcome);
@@ -203,7 +190,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (_heldLock is null) RequireLastingCredentials(command, run.Settings);
         if (command.HoldsLock && _heldLock is null) await TakeLockAsync(command, run, interrupt);
-        if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
+        if (command.Effect == Effect.StopsLocalCloud) await RequireFreeLockAsync(interrupt);
 
         var work = await _workRecorder.OpenAsync(command, run);
         var outcome = await RunWithDeadlineAsync(command, run with { Work = work });
@@ -268,7 +255,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task TakeLockAsync(Command command, CommandRun run, CancellationToken interrupt)
     {
-        if (_ownsContext && Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
+        if (Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
         await Context.CheckAccountAsync(run.Progress, interrupt);
         if (run.Settings.Cloud == CloudKind.Aws) Context.Aws.Time.RequireCorrectLocalClock();
         await command.AskAsync(run);

@@ -4,7 +4,7 @@ using Quorum.Running;
 
 namespace Quorum.Hosting;
 
-/// <summary>Displays the commands of a run, either on the build's console or through a calling program's callbacks.</summary>
+/// <summary>Displays the commands of a run.</summary>
 internal interface IDisplay
 {
     /// <summary>Runs <paramref name="work"/> with an output to write to, and displays the outcome.</summary>

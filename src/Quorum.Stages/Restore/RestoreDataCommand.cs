@@ -40,10 +40,7 @@ internal sealed record RestoreDataCommand(
 
     public override string Example => "--restore-indices books --restore-prefix restored-";
 
-    /// <summary>
-    /// The command line that resumes this restore. It is built from the RestoreRequest, so that it is also correct for a restore that was
-    /// started from C# code.
-    /// </summary>
+    /// <summary>The command line that resumes this restore, with its options in their normal form.</summary>
     public override Advice ResumeCommand => CommandOptions.Of(new RestoreDataCommand(
         Request.Snapshot,
         JoinNames(Request.Indices),
@@ -56,16 +53,8 @@ internal sealed record RestoreDataCommand(
     private bool ReplacesState => Request.IsWholeCluster || Request.Features.Length > 0;
 
     /// <summary>The parsed and validated options.</summary>
-    private RestoreRequest Request
-    {
-        get => field ??= RestoreRequest.Read(
-            RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom, RestoreBefore, RestoreReplace);
-        init;
-    }
-
-    /// <summary>Returns the command for a request that has already been parsed.</summary>
-    public static RestoreDataCommand For(RestoreRequest request) =>
-        new(null, null, null, null, null) { Request = request };
+    private RestoreRequest Request => field ??= RestoreRequest.Read(
+        RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom, RestoreBefore, RestoreReplace);
 
     public override void Check() => _ = Request;
 

@@ -13,7 +13,7 @@ using Quorum.Settings;
 namespace Quorum.Pipeline;
 
 /// <summary>The settings and clients that all commands of a run share. Command results are not stored here.</summary>
-public sealed partial class StageContext(QuorumSettings settings, IClock clock) : IDisposable
+public sealed class StageContext(QuorumSettings settings, IClock clock) : IDisposable
 {
     private readonly ConcurrentDictionary<Type, object> _singletons = [];
     private bool _areSettingsResolved;
@@ -75,8 +75,6 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     /// depending on them.
     /// </summary>
     internal T GetOrCreate<T>(Func<T> create) where T : class => (T)_singletons.GetOrAdd(typeof(T), _ => create());
-
-    internal void RemoveSingleton<T>() => _singletons.TryRemove(typeof(T), out _);
 
     /// <summary>
     /// Connects to this checkout's embedded AWS, and replaces it if it is outdated. Then adds the values that it reports, such as the base

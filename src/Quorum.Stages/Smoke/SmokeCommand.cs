@@ -62,15 +62,12 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     }
 
     /// <summary>Returns the digest of the image that must be running, or null if any image is accepted.</summary>
-    protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.RolledBack?.Image ?? run.Results.Pushed)?.Digest;
-
-    /// <summary>Returns an earlier result to compare with, or null.</summary>
-    protected virtual SmokeResult? EarlierResult() => ReadResult(Root, Since);
+    private static string? ExpectedDigest(CommandRun run) => (run.Results.RolledBack?.Image ?? run.Results.Pushed)?.Digest;
 
     private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool allowsWrites)
     {
         var cluster = TestsTheCheckout ? await run.ClusterAsync() : await run.AnnounceDeployedClusterAsync();
-        var earlier = EarlierResult();
+        var earlier = ReadResult(Root, Since);
         try
         {
             var expectedVersion = run.Results.RolledBack?.Version ?? run.Settings.ElasticsearchVersion;

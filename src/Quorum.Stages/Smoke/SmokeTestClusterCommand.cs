@@ -7,9 +7,6 @@ namespace Quorum.Smoke;
 internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool WriteProbe)
     : SmokeCommand(Root, Since, WriteProbe)
 {
-    public static StageOutcome Preview { get; } =
-        StageOutcome.Planned("SmokeTestCluster", "would test the cluster after the roll; to test it now, run Smoke");
-
     public override string DeployTarget => Advice.Deploy.Target;
 
     protected override bool TestsTheCheckout => true;
@@ -17,5 +14,6 @@ internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool 
     /// <summary>Returns true if a step after the roll failed. The roll has changed the cluster, so the test must still run.</summary>
     public override bool RunsAfterFailure(Exception failure) => failure is AfterRollException;
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview);
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        Task.FromResult(StageOutcome.Planned(Name, "would test the cluster after the roll; to test it now, run Smoke"));
 }

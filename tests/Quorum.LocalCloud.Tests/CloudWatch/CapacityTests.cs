@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Quorum.Capacity;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Hosting;
 using Quorum.LocalCloud.CloudWatch;
@@ -102,7 +103,7 @@ public sealed class CapacityTests : IAsyncLifetime
     private async Task AssertHistoryIsCachedAsync()
     {
         using var context = new StageContext(_settings, SystemClock.Instance);
-        var cluster = await context.ReadClusterAsync(default);
+        var cluster = await context.FindClusterAsync(default);
         var capacityReader = new CapacityReader(_settings, SystemClock.Instance, cluster.Infra);
         _metricReadCount = 0;
         for (var poll = 0; poll < 3; poll++) Assert.Single((await cluster.Status.ReadAsync(default, capacityReader: capacityReader)).Room);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Network;
@@ -9,6 +10,7 @@ using Quorum.LocalCloud.Tests.Host;
 using Quorum.LocalCloud.Tests.Ssm;
 using Quorum.Pipeline;
 using Quorum.Settings;
+using Quorum.Status;
 
 namespace Quorum.LocalCloud.Tests.Network;
 
@@ -45,8 +47,8 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
 
             Assert.DoesNotContain(foreignListeners, other => other.Pending());
             using var context = new StageContext(settings, SystemClock.Instance);
-            var cluster = await context.ReadClusterAsync(default);
-            Assert.Equal(Rollout.HealthStatus.Green, (await cluster.StatusAsync(default)).Health);
+            var cluster = await context.FindClusterAsync(default);
+            Assert.Equal(Rollout.HealthStatus.Green, (await cluster.Status.ReadAsync(default)).Health);
         }
         finally
         {

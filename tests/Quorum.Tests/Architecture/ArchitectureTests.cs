@@ -8,7 +8,7 @@ public sealed class ArchitectureTests
     [
         "Input", "Clients", "Running", "Stack", "Cluster", "Images", "Logins", "Inspection", "Alarms", "Snapshots", "Kibana",
         "Declarations", "Local", "Secrets", "Certificates", "History", "Capacity", "Moving", "Status", "Verification", "Roll", "Smoke",
-        "Rotation", "Restore", "Drills", "Destroying", "Documentation", "Updates", "Deploy", "Reports", "Hosting", "Compatibility",
+        "Rotation", "Restore", "Drills", "Destroying", "Documentation", "Updates", "Deploy", "Reports", "Hosting",
     ];
 
     private const int UsesShown = 4;
@@ -57,7 +57,6 @@ public sealed class ArchitectureTests
 
         Assert.Equal(Layers.Order(), folders.Distinct().Order());
         Assert.Equal("", string.Join('\n', upwards));
-        Assert.Empty(compiled.CallersOfForwarders);
 
         static int LayerOf(string folder) => Array.IndexOf(Layers, folder.Split('/')[0]);
     }

@@ -9,8 +9,6 @@ internal sealed record FolderUse(string Folder, string UsedFolder, string Type, 
 /// <summary>A compiled project. Reading the source would mislead, e.g. when two types have the same name.</summary>
 internal sealed class CompiledProject : IDisposable
 {
-    private const string Compatibility = "Compatibility";
-
     private readonly ModuleDefinition _module;
     private readonly ILookup<string, string> _folders;
 
@@ -18,9 +16,7 @@ internal sealed class CompiledProject : IDisposable
     public CompiledProject(string name)
     {
         _module = ModuleDefinition.ReadModule(Repository.ProgramFile(name), new() { ReadSymbols = true });
-        _folders = SourceTree.TypesOf(name)
-            .OrderBy(type => type.Folder == Compatibility)
-            .ToLookup(type => type.FullName, type => type.Folder);
+        _folders = SourceTree.TypesOf(name).ToLookup(type => type.FullName, type => type.Folder);
     }
 
     public IReadOnlyList<string> References =>
@@ -42,15 +38,6 @@ internal sealed class CompiledProject : IDisposable
         .Where(type => type.Namespace.StartsWith(SourceTree.RootNamespaceOf(_module.Assembly.Name.Name), StringComparison.Ordinal))
         .Select(type => type.FullName.Split('`')[0]);
 
-    /// <summary>The types outside that folder that call a method which is written in <c>Compatibility</c>.</summary>
-    public IEnumerable<string> CallersOfForwarders =>
-        from type in _module.GetTypes()
-        where Folder(Outermost(type)) != Compatibility
-        from method in OwnMethods(type).Where(method => method.HasBody)
-        from called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodReference>()
-        where called.GetElementMethod() is MethodDefinition own && IsForwarder(own)
-        select $"{Outermost(type).Name} calls {called.Name}";
-
     public void Dispose() => _module.Dispose();
 
     /// <summary>Everything that a type's declaration, its members' signatures and their code refer to.</summary>
@@ -60,18 +47,11 @@ internal sealed class CompiledProject : IDisposable
         .. type.Interfaces.Select(implemented => implemented.InterfaceType),
         .. type.CustomAttributes.Select(attribute => attribute.AttributeType),
         .. type.Fields.Select(field => field.FieldType),
-        .. OwnMethods(type).SelectMany(method => method.Parameters.Select(parameter => parameter.ParameterType).Prepend(method.ReturnType)),
-        .. OwnMethods(type).Where(method => method.HasBody)
+        .. type.Methods.SelectMany(method => method.Parameters.Select(parameter => parameter.ParameterType).Prepend(method.ReturnType)),
+        .. type.Methods.Where(method => method.HasBody)
             .SelectMany(method => method.Body.Instructions)
             .SelectMany(instruction => Operand(instruction.Operand)),
     ];
-
-    /// <summary>A class may have a part in <c>Compatibility</c>, whose released members forward to higher folders.</summary>
-    private static IEnumerable<MethodDefinition> OwnMethods(TypeDefinition type) => type.Methods.Where(method => !IsForwarder(method));
-
-    private static bool IsForwarder(MethodDefinition method) =>
-        method.DebugInformation.SequencePoints is [var first, ..]
-        && Path.GetFileName(Path.GetDirectoryName(first.Document.Url)) == Compatibility;
 
     private static IEnumerable<TypeReference?> Operand(object? operand) => operand switch
     {

@@ -135,21 +135,4 @@ public sealed class RestoredLifecyclesTests
         ["_ilm", "policy"] => Policies,
         _ => "{}",
     };
-
-    private sealed class NoOutput : IOutput
-    {
-        public IAnsiConsole Stdout => throw new NotSupportedException();
-
-        public bool IsVerbose => false;
-
-        public bool IsAtATerminal => false;
-
-        public void Say(string line) { }
-
-        public void Print(string line) { }
-
-        public void Report(StageProgress value) { }
-
-        public string? Ask(string question) => null;
-    }
 }

@@ -134,10 +134,11 @@ public sealed class ImageSourceTests : IDisposable
     [Fact]
     public async Task DryRun_HarmfulSetting_IsRefusedBeforeAnyRequest()
     {
-        using var context = new StageContext(_folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings, SystemClock.Instance);
+        var settings = _folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings;
+        var command = new BuildImageCommand();
+        await using var runner = new CommandRunner(settings, SystemClock.Instance, [command], new NoOutput()) { DryRun = true };
 
-        var error = await Assert.ThrowsAnyAsync<StageException>(
-            () => new SingleRun(context) { DryRun = true }.RunAsync(new BuildImageCommand(), CancellationToken.None));
+        var error = await Assert.ThrowsAnyAsync<StageException>(() => runner.RunAsync(command, CancellationToken.None));
 
         Assert.Contains("without a master", error.Message);
     }

@@ -119,7 +119,7 @@ public sealed class UnfinishedWorkTests
         [
             new SnapshotCommand(SnapshotChecksums: false),
             new WipeSlotCommand("es-a1"),
-            RestoreDataCommand.For(Quorum.Snapshots.RestoreRequest.Read(null, "books", null, null, null)),
+            new RestoreDataCommand(null, "books", null, null, null),
         ];
 
         Assert.DoesNotContain(

@@ -26,6 +26,7 @@ public sealed class TunnelScenarioTests : LabScenario
 {
     private readonly HashSet<int> _pluginProcessIds = [];
     private AWSCredentials? _role;
+    private Action<string>? _onMessage;
 
     [Fact]
     [FromNothing]
@@ -49,13 +50,11 @@ public sealed class TunnelScenarioTests : LabScenario
         Assert.True(reshaped.Proof is { Proved: true, Acknowledged: > 0 }, $"{reshaped.Proof}");
 
         var settings = Lab.LastResults.Settings!;
-        var restored = await RunWithTunnelKillsAsync(settings, async (context, progress) =>
+        var restored = await RunWithTunnelKillsAsync(settings, async runner =>
         {
-            var cluster = await context.ReadClusterAsync(default);
-            await new SingleRun(context, cluster).RunAsync(new SnapshotCommand(false), default);
-            await ConnectAsync(context, cluster);
-            var request = RestoreRequest.Read(null, "books", null, "restored-", null);
-            return await new SingleRun(context, cluster) { Display = new(progress) }.RunAsync(RestoreDataCommand.For(request), default);
+            await runner.RunAsync(new SnapshotCommand(false), default);
+            await ConnectAsync(runner);
+            return await runner.RunAsync(new RestoreDataCommand(null, "books", null, "restored-", null), default);
         });
         Assert.EndsWith("1 index with the original's checksum", restored.Summary);
 
@@ -65,12 +64,15 @@ public sealed class TunnelScenarioTests : LabScenario
         Assert.All(_pluginProcessIds, id => Assert.Null(RealPlugin.Find(id)));
     }
 
-    private static async Task ConnectAsync(StageContext context, ProvisionedCluster cluster)
+    private async Task ConnectAsync(CommandRunner runner)
     {
         using var disconnect = new CancellationTokenSource();
-        var (port, portOpened) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => portOpened.TrySetResult() } };
-        var connected = run.RunAsync(new ConnectCommand($"{port}", null), disconnect.Token);
+        var context = runner.Context;
+        var cluster = await context.FindClusterAsync(default);
+        var port = RepositoryCopy.FreePort();
+        var portOpened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _onMessage = _ => portOpened.TrySetResult();
+        var connected = runner.RunAsync(new ConnectCommand($"{port}", null), disconnect.Token);
         await await Task.WhenAny(portOpened.Task, connected);
         using var client = new System.Net.Sockets.TcpClient("127.0.0.1", port);
         await using var tls = new System.Net.Security.SslStream(client.GetStream());
@@ -120,39 +122,48 @@ public sealed class TunnelScenarioTests : LabScenario
         var infra = Lab.LastResults.Infra!.Cluster.Infra;
         using var administrator = new StageContext(settings, Lab.Clock);
         _role ??= await AssumeDeployRoleAsync(administrator);
-        return await RunWithTunnelKillsAsync(settings, async (context, progress) =>
+        return await RunWithTunnelKillsAsync(settings, async runner =>
         {
-            var roll = new SingleRun(context, new(context, infra)) { Display = new(progress), Results = { Pushed = pushed } };
-            var (_, rolled) = await roll.RunAsync(new RollServiceCommand(), results => results.Of<RolledCluster>(), default);
-            var smokeTest = new SmokeTestClusterCommand(context.Settings.Root, Since: null, context.Settings.WriteProbe);
-            await new SingleRun(context, rolled.After) { Results = { Pushed = pushed } }.RunAsync(smokeTest, default);
-            return rolled;
+            runner.Results.Infra = new(new(runner.Context, infra), []);
+            runner.Results.Pushed = pushed;
+            await runner.RunAsync(new RollServiceCommand(), default);
+            await runner.RunAsync(new SmokeTestClusterCommand(settings.Root, Since: null, settings.WriteProbe), default);
+            return runner.Results.Of<RolledCluster>()!;
         });
     }
 
     /// <summary>Kills the run's plugin processes twice: at the first step, and when the first node stops during the write proof.</summary>
-    /// <remarks>Only the run's context knows these processes, so the commands are called as a team's program calls them.</remarks>
-    private async Task<T> RunWithTunnelKillsAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
+    /// <remarks>Only the run's context knows these processes, so the test gives the commands to the runner itself.</remarks>
+    private async Task<T> RunWithTunnelKillsAsync<T>(QuorumSettings settings, Func<CommandRunner, Task<T>> run)
     {
-        using var context = new StageContext(settings, Lab.Clock)
-        {
-            Aws = new(settings, Lab.Clock) { RoleCredentials = _role },
-            Say = Assert.Fail,
-        };
         var killedAt = new HashSet<string>();
-        var result = await run(context, new SynchronousProgress<StageProgress>(step =>
-        {
-            lock (killedAt)
-            {
-                var processIds = context.Tunnels.ProcessIds;
-                _pluginProcessIds.UnionWith(processIds);
-                var killPoint = $"{step.Item} {step.State}".Contains("stop", StringComparison.Ordinal) ? "stop" : "first step";
-                if (processIds.Count > 0 && killedAt.Add(killPoint)) RealPlugin.Kill(processIds);
-            }
-        }));
+        StageContext? context = null;
+        var display = new NoOutput { Progress = new SynchronousProgress<StageProgress>(KillTunnels), OnMessage = Say };
+        await using var runner = new CommandRunner(settings, Lab.Clock, [], display);
+        context = runner.Context;
+        context.Aws.RoleCredentials = _role;
+
+        var result = await run(runner);
         TestContext.Current.TestOutputHelper?.WriteLine($"killed at: {string.Join(", ", killedAt)}; {(result as RolledCluster)?.Proof}");
         Assert.NotEmpty(killedAt);
         if (result is RolledCluster { Proof: not null }) Assert.Contains("stop", killedAt);
         return result;
+
+        void Say(string line)
+        {
+            Assert.DoesNotContain("RunCommand", line);
+            _onMessage?.Invoke(line);
+        }
+
+        void KillTunnels(StageProgress step)
+        {
+            lock (killedAt)
+            {
+                var processIds = context!.Tunnels.ProcessIds;
+                _pluginProcessIds.UnionWith(processIds);
+                var killPoint = $"{step.Item} {step.State}".Contains("stop", StringComparison.Ordinal) ? "stop" : "first step";
+                if (processIds.Count > 0 && killedAt.Add(killPoint)) RealPlugin.Kill(processIds);
+            }
+        }
     }
 }

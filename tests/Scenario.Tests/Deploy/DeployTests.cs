@@ -187,10 +187,10 @@ public sealed class DeployTests : LabScenario
         var before = await Lab.TasksAsync();
         // The check before the roll would find it out as well; an image can also be gone later, or for the instances alone.
         var missing = new PushedImage($"127.0.0.1:{Lab.Settings.LocalPort}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}");
-        var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.OnClusterAsync(
-            (context, cluster) => new SingleRun(context, cluster) { Results = { Pushed = missing } }
-                .RunAsync(new RollServiceCommand(), default),
-            Lab.Settings with { SkipRules = ["image"] }));
+        var command = new RollServiceCommand();
+        await using var runner = new CommandRunner(Lab.Settings with { SkipRules = ["image"] }, Lab.Clock, [command], new NoOutput());
+        runner.Results.Pushed = missing;
+        var ended = await Assert.ThrowsAsync<RollEndedException>(() => runner.RunAsync(command, default));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Verify", ended.WayOut, StringComparison.Ordinal);
         Assert.Equal(before, await Lab.TasksAsync());

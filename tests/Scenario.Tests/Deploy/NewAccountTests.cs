@@ -1,5 +1,6 @@
 using Amazon.ECS.Model;
 using Quorum.Aws;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Kibana;
 using Quorum.Pipeline;
@@ -48,7 +49,7 @@ public sealed class NewAccountTests : LabScenario
     {
         var settings = await ProvisionAsync("--kibana", "true");
         using var context = new StageContext(settings, Lab.Clock);
-        var cluster = await context.ReadClusterAsync(default);
+        var cluster = await context.FindClusterAsync(default);
         var task = KibanaTask.Of("kibana", settings);
 
         // No node is running, so Quorum cannot create Kibana's service token.
@@ -96,7 +97,7 @@ public sealed class NewAccountTests : LabScenario
         using var context = new StageContext(settings, Lab.Clock);
         await DeregisterAsync(context, "es-a1");
         await context.Bastion.AwaitAsync(first: true, Lab.SilentProgress, default);
-        var cluster = await context.ReadClusterAsync(default);
+        var cluster = await context.FindClusterAsync(default);
 
         var nodes = await cluster.NodesAsync(default);
 

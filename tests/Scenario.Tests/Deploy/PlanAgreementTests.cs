@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Rollout.Rules;
@@ -73,8 +74,10 @@ public sealed class PlanAgreementTests
         await lab.FillAsync("notes", 1, replicas: 0);
         lab.ConfigureRecovery("61mb");
         using var other = new StageContext(lab.Settings, lab.Clock);
+        var hold = await other.Lock.HoldAsync(lab.Cancellation);
 
-        var plan = await other.LockedAsync(() => lab.MustAsync("Plan"), lab.Cancellation);
+        var plan = await lab.MustAsync("Plan");
+        await hold.DisposeAsync();
 
         Assert.Matches("warning: .* holds the cluster's lock", plan.Output);
         Assert.Contains(

@@ -6,6 +6,7 @@ using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Scenarios.Outages;
 using Quorum.Scenarios.Roll;
+using Quorum.Status;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Scenarios.Deploy;
@@ -97,7 +98,7 @@ public sealed class RunbookTests : LabScenario
         var slots = await Lab.InstancesAsync("running");
         await Lab.TerminateAsync(slots.Where(slot => slot.Placement.AvailabilityZone == lostZone).Append(bastion));
 
-        var status = await Lab.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
+        var status = await Lab.OnClusterAsync((_, cluster) => cluster.Status.ReadAsync(default), ssm);
         Assert.Equal(2, status.Zones.SelectMany(zone => zone.Slots).Count(slot => slot.InCluster));
         var plan = await Lab.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), ssm);
@@ -108,7 +109,7 @@ public sealed class RunbookTests : LabScenario
         Amazon.EC2.Model.Instance? next;
         while ((next = await Lab.BastionAsync()) is null) await Lab.PauseAsync();
         Assert.NotEqual(lostZone, next.Placement.AvailabilityZone);
-        do await Lab.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
+        do await Lab.OnClusterAsync((_, cluster) => cluster.Status.ReadAsync(default), ssm);
         while ((await Lab.LastSsmTargetAsync()).InstanceId != next.InstanceId);
 
         await Lab.SetZonesAvailableAsync(true, "abc");

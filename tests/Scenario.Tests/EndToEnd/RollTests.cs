@@ -61,7 +61,7 @@ internal static class RollTests
         lab.ConfigureRecovery("80mb");
         var changedDeploy = await lab.MustDeployAsync();
         Require(!before.Intersect(await lab.TasksBySlotAsync()).Any(), "the changed Deploy left a task as it was");
-        var push = changedDeploy.Outcomes.Single(outcome => outcome.Stage == nameof(Pipeline.PushToEcr));
+        var push = changedDeploy.Outcomes.Single(outcome => outcome.Stage == "PushToEcr");
         return new($"{push.Summary}; {FormatSets(changedDeploy)}", RequireProof(changedDeploy));
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Quorum.Certificates;
 using Quorum.Clients.Access;
+using Quorum.Cluster;
 using Quorum.Kibana;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -117,7 +118,7 @@ internal static class SecretFailures
     private static async Task<string> KibanaTokenAsync(Lab lab)
     {
         using var context = new StageContext(lab.Settings, lab.Clock);
-        var cluster = await context.ReadClusterAsync(lab.Cancellation);
+        var cluster = await context.FindClusterAsync(lab.Cancellation);
         var kibana = await cluster.Kibana!.Service.ReadAsync(lab.Cancellation);
         Require(kibana.HealthyTask is not null, $"Kibana is not healthy: {kibana}");
 

@@ -129,7 +129,7 @@ public sealed class ConsentTests : LabScenario
         Assert.Contains("change the permissions of role watcher", refusal);
 
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await context.FindClusterAsync(Lab.Cancellation);
         context.ListedRemovals.Add("change the permissions of role watcher");
         var guard = new RemovalGuard(context, null);
         await Assert.ThrowsAsync<StageException>(() => guard.RequireForDefinitionsAsync(cluster, Lab.Cancellation));

@@ -63,7 +63,8 @@ public sealed class DataGuardTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         await using var outer = await context.Lock.HoldAsync(Lab.Cancellation);
 
-        await context.LockedAsync(() => Task.FromResult(true), Lab.Cancellation);
+        var inner = await context.Lock.HoldAsync(Lab.Cancellation);
+        await inner.DisposeAsync();
 
         Assert.NotNull(await new SsmLock(context.Records).HolderAsync(Lab.Clock.Now, TimeSpan.FromMinutes(1), Lab.Cancellation));
     }

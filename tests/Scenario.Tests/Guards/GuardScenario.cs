@@ -36,30 +36,4 @@ public abstract class GuardScenario : LabScenario, IAsyncLifetime
         foreach (var context in _contexts) context.Dispose();
         return DisposeAsync();
     }
-
-    internal sealed class NoOutput : IOutput, IDisplay
-    {
-        public IAnsiConsole Stdout => throw new NotSupportedException();
-
-        public Command? LastCommand { get; private set; }
-
-        public bool IsVerbose => false;
-
-        public bool IsAtATerminal => false;
-
-        public void Say(string line) { }
-
-        public void Print(string line) { }
-
-        public void Report(StageProgress value) { }
-
-        public string? Ask(string question) => null;
-
-        public Task<StageOutcome> ShowAsync(
-            Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
-        {
-            LastCommand = command;
-            return work(this);
-        }
-    }
 }

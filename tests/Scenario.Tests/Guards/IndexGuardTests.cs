@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Elasticsearch;
@@ -26,7 +27,7 @@ public sealed class IndexGuardTests : GuardScenario
         Assert.True(await ReusesSnapshotAsync("8.17.3"));
         Assert.False(await ReusesSnapshotAsync("8.17.4"));
 
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, Lab.Cancellation);
         var dayLaterClock = new StoppedClock((await snapshots.NewestHeadAsync(Lab.Cancellation))!.Ended!.Value.AddDays(1));
         using var late = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.4" }, dayLaterClock);
@@ -46,7 +47,7 @@ public sealed class IndexGuardTests : GuardScenario
         async Task<bool> ReusesSnapshotAsync(string version)
         {
             var context = ContextOf(Context.Settings with { ElasticsearchVersion = version });
-            var snapshot = new UpgradeSnapshot(context, await context.ReadClusterAsync(Lab.Cancellation));
+            var snapshot = new UpgradeSnapshot(context, await context.FindClusterAsync(Lab.Cancellation));
             return (await snapshot.TakeAsync(Lab.SilentProgress, Lab.Cancellation))[0].Value.Contains("when this upgrade began");
         }
     }
@@ -163,7 +164,7 @@ public sealed class IndexGuardTests : GuardScenario
     public async Task Restore_WhileAllocationIsOff_IsRefusedOnlyIfItNeedsShards()
     {
         var request = new RestoreRequest(null, [], [RestoreRequest.Security], "", null);
-        var session = await RestoreSession.ConnectAsync(NewRun(), await Context.ReadClusterAsync(Lab.Cancellation), request);
+        var session = await RestoreSession.ConnectAsync(NewRun(), await Context.FindClusterAsync(Lab.Cancellation), request);
         var target = await RestoreSite.ReadAsync(session.Client, Lab.Cancellation);
         var snapshot = new SnapshotContent("any", "SUCCESS", []) { IncludeGlobalState = true, FeatureStates = [new("security", [])] };
         await PreviewAsync(RestoreRequest.Security);

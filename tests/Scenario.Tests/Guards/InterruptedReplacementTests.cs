@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Cluster.Slots;
 using Quorum.Pipeline;
 using Quorum.Rollout;
@@ -14,7 +15,7 @@ public sealed class InterruptedReplacementTests : LabScenario
     {
         await SpotTests.MoveToSpotAsync(Lab);
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await context.FindClusterAsync(Lab.Cancellation);
         var (site, slots) = (cluster.Site, await cluster.Spot.FindAsync(Lab.Cancellation));
         var instances = slots.ConvertAll(slot => slot.SpotInstances.Single());
         await Lab.StopAsync("es-a1");

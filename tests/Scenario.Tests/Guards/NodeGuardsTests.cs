@@ -13,7 +13,7 @@ public sealed class NodeGuardsTests : GuardScenario
     [Fact]
     public async Task Bastion_ThatIsMissing_StopsOnlyADeploymentThatNeedsIt()
     {
-        var infra = (await Context.ReadClusterAsync(Lab.Cancellation)).Infra;
+        var infra = (await Context.FindClusterAsync(Lab.Cancellation)).Infra;
         var withoutInstances = Context.Settings with { ClusterName = "another" };
         var direct = new ProvisionedCluster(ContextOf(withoutInstances with { Access = "direct" }), infra);
         var throughSsm = new ProvisionedCluster(ContextOf(withoutInstances with { Access = "ssm" }), infra);
@@ -29,7 +29,7 @@ public sealed class NodeGuardsTests : GuardScenario
     [Fact]
     public async Task ExecutionRole_MustBeAssumedToCheckTheImage()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var withoutRole = new ProvisionedCluster(Context, cluster.Infra with { ExecutionRoleArn = $"{cluster.Infra.ExecutionRoleArn}-2" });
         var deployment = RunOn(withoutRole);
         var skippingPreview = RunOn(withoutRole, Context.Settings with { SkipRules = ["execution-role"] }) with { IsPreview = true };
@@ -43,7 +43,7 @@ public sealed class NodeGuardsTests : GuardScenario
     [Fact]
     public async Task Kibana_WithABadKeystore_IsRefusedUnlessTheClusterIsDown()
     {
-        var infra = (await Context.ReadClusterAsync(Lab.Cancellation)).Infra;
+        var infra = (await Context.FindClusterAsync(Lab.Cancellation)).Infra;
         var cluster = new ProvisionedCluster(Context, infra with { Kibana = new("role", "group", []) });
         var preview = RunOn(cluster, Context.Settings with { Kibana = true }) with { IsPreview = true };
         await Secrets.WriteAsync($"{Names.Path}/kibana/keystore/a/b", "any", overwrite: true, Lab.Cancellation);

@@ -1,4 +1,5 @@
 using Amazon.Runtime;
+using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Deploy.Guards;
 using Quorum.Destroying;
@@ -29,7 +30,7 @@ public sealed class PreviewGuardTests : GuardScenario
     [Fact]
     public async Task Certificates_ThatHaveExpired_AreRefusedWithoutAWrite()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var recorded = await Secrets.ReadAsync(Names.TlsState, Lab.Cancellation);
         await Lab.AgeCertificatesAsync(TimeSpan.FromDays(-1));
         await Context.Aws.Ssm.PutParameterAsync(new() { Name = Names.TlsState, Value = recorded, Type = "String", Overwrite = true });
@@ -96,7 +97,7 @@ public sealed class PreviewGuardTests : GuardScenario
     [Fact]
     public async Task Task_ThatIsStillStopping_NeedsItsCertificates()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var next = TlsState.First with { Certificates = 2, Step = RotationStep.Certificates };
         var revisions = await cluster.Site.WithPresentCertificatesAsync(next, Lab.Cancellation);
         await Context.Aws.Ecs.UpdateServiceAsync(

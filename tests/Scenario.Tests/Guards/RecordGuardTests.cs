@@ -98,7 +98,7 @@ public sealed class RecordGuardTests : GuardScenario
     [Fact]
     public async Task Definitions_OfAnUnknownCommit_AreProtectedExceptFromMainsJobs()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var step = new DeploymentStep(StepKind.Definitions, StepState.Applied) { Part = new(From: new('a', 40)) };
         await Context.Deployed.RecordAsync(step, Lab.Cancellation);
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Security;
 using Quorum.Declarations.Deploying;
@@ -56,9 +57,10 @@ public sealed class RestoreStepGuardTests : GuardScenario
     [Fact]
     public async Task Restore_WithARecordOrAHeldIndex_LeavesWork()
     {
-        var restoreBooks = RestoreDataCommand.For(RestoreRequest.Read(indices: "books"));
+        var restoreBooks = new RestoreDataCommand(null, "books", null, null, null);
+        var restoreSecurity = new RestoreDataCommand(null, null, "security", null, null);
         await SaveRecordAsync(SecurityRequest, new("", "any", [], Undo: null));
-        Assert.True(await RestoreDataCommand.For(SecurityRequest).LeavesUnfinishedWorkAsync(NewRun(), new IOException()));
+        Assert.True(await restoreSecurity.LeavesUnfinishedWorkAsync(NewRun(), new IOException()));
         Assert.False(await restoreBooks.LeavesUnfinishedWorkAsync(NewRun(), new IOException()));
 
         var settings = LifecycleHold.MarkOnlySettings(LifecycleMark.Blank);
@@ -255,7 +257,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
     private async Task<RestoreSession> ConnectAsync(RestoreRequest request, bool hasKibana = false)
     {
         var context = ContextOf(Context.Settings);
-        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await context.FindClusterAsync(Lab.Cancellation);
         if (hasKibana) cluster = new(context, cluster.Infra with { Kibana = new("role", "group", []) });
         return await RestoreSession.ConnectAsync(NewRun(), cluster, request);
     }

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Slots;
 using Quorum.Roll.Back;
 using Quorum.Roll.Points;
@@ -10,7 +11,7 @@ public sealed class RollbackGoalTests : GuardScenario
     [Fact]
     public async Task Slot_WithoutAService_IsRolledBackOnlyIfItHasAPreviousRevision()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var revisions = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
         var plan = new RollbackPlan
         {

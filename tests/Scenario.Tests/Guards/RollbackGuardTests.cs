@@ -54,9 +54,8 @@ public sealed class RollbackGuardTests : LabScenario
         async Task<string> RefusalAsync(IReadOnlyList<PlannedNode> plannedNodes)
         {
             var command = new HeldRollCommand(await NextDeployment.ReadAsync(context, "any-tag", plannedNodes, Lab.Cancellation));
-            var cluster = await context.ReadClusterAsync(Lab.Cancellation);
-            var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => { } } };
-            return (await Assert.ThrowsAsync<HeldBackException>(() => run.RunAsync(command, Lab.Cancellation))).Message;
+            await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [command], new NoOutput());
+            return (await Assert.ThrowsAsync<HeldBackException>(() => runner.RunAsync(command, Lab.Cancellation))).Message;
         }
     }
 

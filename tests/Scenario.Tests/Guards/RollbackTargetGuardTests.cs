@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
@@ -16,7 +17,7 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     [Fact]
     public async Task PreviousRevision_IsRestoredOnlyIfTheNodeCanRunIt()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var revisions = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
         var current = revisions[Slot];
         var previous = current.WithLabel("team", "earlier");
@@ -61,7 +62,7 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     [Fact]
     public async Task Advice_NeverRestoresASecretThatAnEarlierRollbackSuspected()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var current = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
         var previous = current[Slot].WithSecrets(new Dictionary<string, long> { ["suspect"] = 1, ["trusted"] = 1 }, cluster.Infra);
         var deployed = new Deployed { SuspectSecrets = new Dictionary<string, long> { ["suspect"] = 1 } };
@@ -111,7 +112,7 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     [Fact]
     public async Task Rollback_InEffect_KnowsWhatIsUnfinishedAndRefusesNewChanges()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         Lab.SetInfraOption("allow", Rejection.ConsentName);
         var next = new NextDeployment(new(new(), new()), new(Lab.Settings), Manifest.Empty, "bad", new(true, ["old"], ["new"]));
 

@@ -54,7 +54,7 @@ public sealed class RunnerGuardTests : GuardScenario
         async Task<bool> RenewsAsync(Command[] plan, bool isDryRun)
         {
             var display = new NoOutput();
-            await using var runner = new CommandRunner(Context, plan, display) { DryRun = isDryRun };
+            await using var runner = new CommandRunner(Context.Settings, Lab.Clock, plan, display) { DryRun = isDryRun };
             await Assert.ThrowsAsync<HeldBackException>(() => runner.RunAsync(refused, Lab.Cancellation));
             return display.LastCommand is RenewDueCommand;
         }
@@ -109,7 +109,6 @@ public sealed class RunnerGuardTests : GuardScenario
         Assert.Equal(1, await CountReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput())));
         Assert.Equal(2, await CountReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput()), sharesFacts: false));
         Assert.Equal(2, await CountReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput()) { HasOtherTargets = true }));
-        Assert.Equal(2, await CountReadsAsync(new(Context, [], new NoOutput())));
 
         async Task<int> CountReadsAsync(CommandRunner runner, bool sharesFacts = true)
         {

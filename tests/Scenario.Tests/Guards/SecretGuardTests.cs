@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Security;
 using Quorum.Deploy.Guards;
@@ -52,7 +53,7 @@ public sealed class SecretGuardTests : GuardScenario
     [Fact]
     public async Task SecureSetting_IsDeletedOnlyInTheVersionThatWasRemoved()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var removals = new KeystoreRemovals(Secrets, Names);
         var ownPassword = SecureSettings.PasswordParameter(Names);
         var (renewed, removed) = ($"{Names.Keystore}/a.b", $"{Names.Keystore}/c.d");
@@ -96,7 +97,7 @@ public sealed class SecretGuardTests : GuardScenario
     [Fact]
     public async Task Rotation_WhoseRollLeavesSlotsBehind_HaltsAfterASecondRoll()
     {
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
         var material = new ClusterMaterial(Secrets, Names, cluster.Infra, Lab.Clock);
         var rolls = 0;
         var rotation = new CertificateRotation(Secrets, Names, cluster.Infra, material, (_, _) => Task.FromResult(++rolls), Lab.Clock)

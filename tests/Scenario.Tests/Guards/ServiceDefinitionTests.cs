@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Models.Ecs;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -13,7 +14,7 @@ public sealed class ServiceDefinitionTests : GuardScenario
     public async Task Slot_WhoseTaskDefinitionWasDeleted_CountsAsHavingOutdatedCertificates()
     {
         Lab.World.Do(() => Lab.World.Get<EcsModel>().Families[TaskDefinitionSpec.Family(Lab.ClusterName, "es-b1")].Clear());
-        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await Context.FindClusterAsync(Lab.Cancellation);
 
         Assert.Equal(["es-b1"], await new CertificatesInEcs(cluster).OutdatedSlotsAsync(TlsState.First, Lab.Cancellation));
     }

@@ -132,7 +132,7 @@ public sealed class StackStepGuardTests : GuardScenario
     public async Task RemovalOrRoleChange_WhileALeavingSlotHasPinnedData_IsRefused()
     {
         await Lab.SendAsync("PUT", "/pinned", """{"settings":{"number_of_replicas":0,"index.routing.allocation.require._name":"es-c1"}}""");
-        var currentInfra = (await Context.ReadClusterAsync(Lab.Cancellation)).Infra;
+        var currentInfra = (await Context.FindClusterAsync(Lab.Cancellation)).Infra;
         var otherZone = Context.Settings.Infra with { ZoneLetters = ["a", "b", "d"] };
         var slots = new LeavingSlots(ContextOf(Context.Settings with { Infra = otherZone }));
         var withOtherRoles = currentInfra.Slots.Select(slot => slot with { Leaving = slot.Name == "es-c1", Roles = ["master", "data"] });
@@ -151,7 +151,7 @@ public sealed class StackStepGuardTests : GuardScenario
     public async Task Checks_BeforeACaOrASlotIsDropped_ReadAfresh()
     {
         var context = ContextOf(Context.Settings);
-        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await context.FindClusterAsync(Lab.Cancellation);
         var cancelOnProgress = new SynchronousProgress<StageProgress>(_ => throw new OperationCanceledException());
 
         Assert.True(await BypassesCacheAsync(context, () => new CertificatesInEcs(cluster).OutdatedSlotsAsync(TlsState.First, default)));

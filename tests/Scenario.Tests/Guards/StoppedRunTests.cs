@@ -23,7 +23,8 @@ public sealed class StoppedRunTests : GuardScenario
         async Task<StopReason> StopReasonAsync(StageOutcome laterOutcome, string? lockedMessage = null)
         {
             var refused = new StubCommand(Effect.Reads, _ => throw Refusal);
-            await using var runner = new CommandRunner(Context, [refused, new LaterCommand(laterOutcome)], new NoOutput());
+            Command[] plan = [refused, new LaterCommand(laterOutcome)];
+            await using var runner = new CommandRunner(Context.Settings, Lab.Clock, plan, new NoOutput());
             runner.Results.LockedMessage = lockedMessage;
             await Assert.ThrowsAsync<StageException>(() => runner.RunAsync(refused, Lab.Cancellation));
             return runner.Subject.Stop;
@@ -46,7 +47,7 @@ public sealed class StoppedRunTests : GuardScenario
                 RunDeadline.Current!.HasProgressed = hasProgressed;
                 throw RunDeadline.Current.StopException("too little time is left");
             });
-            await using var runner = new CommandRunner(Context, [command], new NoOutput());
+            await using var runner = new CommandRunner(Context.Settings, Lab.Clock, [command], new NoOutput());
             await Assert.ThrowsAsync<StageException>(() => runner.RunAsync(command, Lab.Cancellation));
             return runner.Results.CanResume;
         }

@@ -14,11 +14,10 @@ public sealed class BusyDrillTests : LabScenario
     {
         using var other = new StageContext(Lab.Settings, Lab.Clock);
         await using var hold = await other.Lock.HoldAsync(Lab.Cancellation);
-        using var drillContext = new StageContext(Lab.Settings, Lab.Clock) { Say = _ => { } };
-        var drill = new SingleRun(drillContext);
 
-        await Assert.ThrowsAsync<RollLockedException>(() => drill.RunAsync(new RestoreDrillCommand(null), Lab.Cancellation));
+        var drill = await Lab.RunAsync("RestoreDrill");
 
-        Assert.Contains($"is changing {Lab.ClusterName}", drill.Results.LockedMessage, StringComparison.Ordinal);
+        Assert.False(drill.Succeeded);
+        Assert.Contains($"is changing {Lab.ClusterName}", Lab.LastResults.LockedMessage, StringComparison.Ordinal);
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Clients.Git;
+using Quorum.Cluster;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Histories;
@@ -97,7 +98,11 @@ public sealed partial class ReadOnlyPropertyTests
         await using var lab = await Lab.OpenAsync(CheckoutProperties.StartShape);
         await InjectFaultAsync(lab, Fault.LeftoverSetting);
 
-        var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(NightlySmoke), lab.Cancellation));
+        var smoke = await lab.OnClusterAsync(async cluster =>
+        {
+            await using var hold = await cluster.Context.Lock.HoldAsync(lab.Cancellation);
+            return await lab.RunAsync(NightlySmoke);
+        });
 
         Assert.False(smoke.Succeeded);
         Assert.Contains("The smoke test has no result, because", smoke.Output, StringComparison.Ordinal);

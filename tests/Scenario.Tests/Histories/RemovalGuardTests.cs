@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Deploy.Guards;
 using Quorum.Foundation;
@@ -157,7 +158,7 @@ public sealed class RemovalGuardTests : LabScenario
 
     private Task<string[]> DefinitionsLostAsync() => RefusedRemovalsAsync(async context =>
     {
-        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        var cluster = await context.FindClusterAsync(Lab.Cancellation);
         await new RemovalGuard(context, null).RequireForDefinitionsAsync(cluster, Lab.Cancellation);
     });
 

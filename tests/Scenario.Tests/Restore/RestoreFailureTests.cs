@@ -89,15 +89,14 @@ public sealed class RestoreFailureTests : LabScenario
         await Lab.MustAsync("Snapshot");
         await Lab.SendAsync("DELETE", "/films");
 
-        // A run prints only the first of its checks, so a program interrupts this one.
-        var request = RestoreRequest.Read(null, "books+films", null, null, null);
+        // A run prints only the first of its checks, so the test interrupts this one through its progress.
+        var restore = new RestoreDataCommand(null, "books+films", null, null, null);
         var cancelAtLastCheck = new SynchronousProgress<StageProgress>(step =>
         {
             if (step is { Item: "verification", Detail: Lab.Books }) throw new OperationCanceledException();
         });
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.OnClusterAsync(
-            (context, cluster) => new SingleRun(context, cluster) { Display = new(cancelAtLastCheck) }
-                .RunAsync(RestoreDataCommand.For(request), default)));
+        await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [restore], new NoOutput { Progress = cancelAtLastCheck });
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => runner.RunAsync(restore, default));
         await Lab.CreateIndexAsync("maps");
         await Lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"indices":["books","films","maps"],"alias":"shelf"}}]}""");
 

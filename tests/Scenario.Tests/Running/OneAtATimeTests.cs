@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
+using Quorum.Cluster;
 using Quorum.Drills;
 using Quorum.Foundation;
 using Quorum.Hosting;
@@ -43,21 +44,21 @@ public sealed class OneAtATimeTests : LabScenario
     /// does not change the image.
     /// </summary>
     [Theory]
-    [InlineData("Drill")]
+    [InlineData("Drill --drill-kind node")]
     [InlineData("RotateSecrets")]
-    public async Task Work_CalledByAProgramBesideARollThatShowsNoSign_IsRefusedBeforeItChangesAnything(string target)
+    public async Task Work_BesideARollThatShowsNoSign_IsRefusedBeforeItChangesAnything(string command)
     {
         using var holder = new StageContext(Lab.Settings, Lab.Clock);
         var before = await StateAsync();
 
-        var refusal = await holder.LockedAsync(
-            async () => await Record.ExceptionAsync(() => Lab.OnClusterAsync(RunAsync)), default);
+        await using (await holder.Lock.HoldAsync(Lab.Cancellation))
+        {
+            var refused = await Lab.RunAsync(command);
+            Assert.False(refused.Succeeded);
+        }
 
         Assert.Equal(before, await StateAsync());
-        Assert.IsType<RollLockedException>(refusal);
-
-        Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => new SingleRun(context, cluster)
-            .RunAsync(target == "Drill" ? new DrillCommand("node", null, WriteProbe: true) : new RotateSecretsCommand(), default);
+        Assert.Contains($"is changing {Lab.ClusterName}", Lab.LastResults.LockedMessage, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -76,7 +76,8 @@ public sealed class SkewedClockTests : LabScenario
     public async Task Run_AfterAnother_WaitsForSsmOnlyIfThatHasJustEnded(int skew, int secondsLater, bool waits)
     {
         using var earlier = ContextAt(0);
-        await earlier.Lock.RunLockedAsync(() => Task.FromResult(true), Lab.Cancellation);
+        var earlierHold = await earlier.Lock.HoldAsync(Lab.Cancellation);
+        await earlierHold.DisposeAsync();
         await Lab.Clock.Delay(TimeSpan.FromSeconds(secondsLater), Lab.Cancellation);
         var messages = new List<string>();
 

@@ -326,7 +326,12 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
     {
         using var aws = (FakeAwsAccount)(await BeginAsync())!;
         await Lab.MustAsync(Provision);
-        using var context = new Pipeline.StageContext(Lab.Settings, Lab.Clock);
+        var command = new ProvisionInfraCommand();
+        await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [command], new NoOutput())
+        {
+            DryRun = true,
+            HasOtherTargets = true,
+        };
         await PreviewAsync();
         var earlierCallCount = aws.Pulumi.Calls.Count;
 
@@ -334,7 +339,7 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
 
         Assert.Single(aws.Pulumi.Calls.Skip(earlierCallCount), call => call.StartsWith("stack export"));
 
-        Task PreviewAsync() => new SingleRun(context) { DryRun = true }.RunAsync(new ProvisionInfraCommand(), Lab.Cancellation);
+        Task PreviewAsync() => runner.RunAsync(command, Lab.Cancellation);
     }
 
     [Fact]

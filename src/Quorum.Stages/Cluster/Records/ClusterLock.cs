@@ -60,12 +60,6 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         return this;
     }
 
-    public async Task<T> RunLockedAsync<T>(Func<Task<T>> change, CancellationToken cancellation)
-    {
-        await using var hold = await HoldAsync(cancellation);
-        return await change();
-    }
-
     /// <summary>
     /// Verifies that this run still holds the cluster lock. Call this method before stopping a node without using ECS or EC2. Quorum's ECS
     /// and EC2 clients already do this check themselves.

@@ -8,6 +8,7 @@ using Quorum.Images;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Registry;
+using Quorum.Running;
 using Quorum.Settings;
 
 namespace Quorum.Tests.Images.Registry;
@@ -38,8 +39,8 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
             await engine.Client.Images.DeleteImageAsync(name, new ImageDeleteParameters { Force = true }, CancellationToken.None);
     }
 
-    private Task<StageRun<BuiltImage>> RunBuildImageAsync(StageContext stage) =>
-        new SingleRun(stage) { Display = new(Progress) }.RunAsync(new BuildImageCommand(), results => results.Built, Cancellation);
+    private CommandRunner RunnerOf(Command command, QuorumSettings? settings = null) =>
+        new(settings ?? context!.Settings, SystemClock.Instance, [command], new NoOutput { Progress = Progress });
 
     private async Task<QuorumSettings> StartAsync(bool docker, string platform = "linux/amd64")
     {
@@ -62,7 +63,10 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<BuiltImage> BuildAsync(StageResult expected)
     {
-        var (outcome, built) = await RunBuildImageAsync(context!);
+        var command = new BuildImageCommand();
+        await using var runner = RunnerOf(command);
+        var outcome = await runner.RunAsync(command, Cancellation);
+        var built = runner.Results.Built!;
         Assert.Equal(expected, outcome.Result);
         if (built.Digest is null && built.Packed is null)
             left.AddRange(built.Parts.SelectMany(part => new[] { part.Name, $"127.0.0.1:{context!.Settings.LocalPort}/{part.Name}" }));
@@ -71,9 +75,11 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
     private async Task<(StageOutcome Outcome, PushedImage Image)> PushAsync(BuiltImage built)
     {
-        var run = new SingleRun(context!) { Display = new(Progress), Results = { Built = built } };
-        var (outcome, image) = await run.RunAsync(new PushToEcrCommand(), results => results.Pushed, Cancellation);
-        return (outcome, image);
+        var command = new PushToEcrCommand();
+        await using var runner = RunnerOf(command);
+        runner.Results.Built = built;
+        var outcome = await runner.RunAsync(command, Cancellation);
+        return (outcome, runner.Results.Pushed!);
     }
 
     private async Task<JsonNode> ManifestAsync(string tag)
@@ -200,11 +206,12 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
 
         // A version that is older than the one that runs is refused before anything is built, unless it is allowed by name.
         var older = settings with { ElasticsearchVersion = "8.16.6", BaseImage = "quorum.test/elasticsearch:8.16.6" };
-        using var refused = new StageContext(older, SystemClock.Instance);
-        var error = await Assert.ThrowsAsync<StageException>(() => RunBuildImageAsync(refused));
+        var build = new BuildImageCommand();
+        await using var refused = RunnerOf(build, older);
+        var error = await Assert.ThrowsAsync<StageException>(() => refused.RunAsync(build, Cancellation));
         Assert.Contains("8.17.2 → 8.16.6", error.Message);
-        using var allowed = new StageContext(older with { AllowVersions = ["downgrade"] }, SystemClock.Instance);
-        var (outcome, _) = await RunBuildImageAsync(allowed);
+        await using var allowed = RunnerOf(build, older with { AllowVersions = ["downgrade"] });
+        var outcome = await allowed.RunAsync(build, Cancellation);
         Assert.Contains(KeyValuePair.Create("upgrade", "8.17.2 → 8.16.6, explicitly allowed: downgrade"), outcome.Facts);
     }
 }

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using Quorum.Access;
 using Quorum.Aws;
 using Quorum.Clients.Access;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -67,7 +68,7 @@ internal static class ParityTests
         public static async Task<NodeConnection> OpenAsync(Lab lab)
         {
             using var context = new StageContext(lab.Settings, lab.Clock);
-            var cluster = await context.ReadClusterAsync(lab.Cancellation);
+            var cluster = await context.FindClusterAsync(lab.Cancellation);
             var login = await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation);
             Assert.NotNull(login);
             var nodes = await cluster.NodesAsync(lab.Cancellation);

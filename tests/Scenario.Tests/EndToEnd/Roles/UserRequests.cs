@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
+using Quorum.Cluster;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 using static Quorum.Testing.GuaranteeViolatedException;
@@ -29,7 +30,7 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
         Assert.SkipUnless(lab.IsReal, "only a real node can say what a role allows");
 
         var context = new StageContext(lab.Settings, lab.Clock);
-        return new(lab, await context.ReadClusterAsync(lab.Cancellation), await lab.HttpAsync());
+        return new(lab, await context.FindClusterAsync(lab.Cancellation), await lab.HttpAsync());
     }
 
     public async Task<string> UserAsync(ClusterUse use) => (await cluster.LoginAsync(use, lab.Cancellation))!.User;

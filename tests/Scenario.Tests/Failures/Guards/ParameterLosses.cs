@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Aws;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -82,7 +83,7 @@ internal static partial class ParameterLosses
             Require(!missing.Any(), $"{phase}, {service.ServiceName} cannot start without {Words.List(missing)}");
         }
 
-        var cluster = await context.ReadClusterAsync(lab.Cancellation);
+        var cluster = await context.FindClusterAsync(lab.Cancellation);
         await RequireLoginsAsync(lab, cluster, values, phase);
 
         var root = await (await lab.ClientAsync()).RootAsync(lab.Cancellation);
