@@ -53,6 +53,12 @@ public abstract class QuorumBuild
         .Description("Migrates another cluster's indices into this one in rounds; writes must stop only for the last round")
         .Executes(() => Session.RunAsync(Session.Commands.MoveIn));
 
+    /// <summary>Creates a login for a log shipper.</summary>
+    public Target Shipper => _ => _
+        .Description("Gives a log shipper an append-only login for selected indices, and prints the connection settings")
+        .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
+        .Executes(() => Session.RunAsync(Session.Commands.Shipper));
+
     /// <summary>Creates a login for a team's own monitoring.</summary>
     public Target Monitoring => _ => _
         .Description("Gives a metrics collector a login that cannot read documents, and prints the connection settings")
@@ -120,7 +126,6 @@ public abstract class QuorumBuild
     {
         JitProfile.Start();
         QuorumRun.Input(typeof(T));
-        OwnTargets.PreferTeamShipper(typeof(T));
 
         // Nuke returns -1 for a failure, which only Linux and macOS turn into 255.
         var exitCode = Execute(defaultTargets);

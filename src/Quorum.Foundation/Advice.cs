@@ -6,7 +6,7 @@ namespace Quorum.Foundation;
 /// </summary>
 /// <param name="Target">The target's name, or several names separated by spaces.</param>
 /// <param name="Argument">A positional argument after the target: a request path or a manual page.</param>
-internal sealed record Advice(string Target, string? Argument = null)
+public sealed record Advice(string Target, string? Argument = null)
 {
     /// <summary>
     /// Suggests repeating this run's command. An option added to the suggestion replaces the run's option of the same name.
@@ -63,7 +63,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     /// Returns whether to copy a category of options from the user's command line into this suggested command. For example, <c>Status</c>
     /// needs the options that select the cluster, but not those that configure it.
     /// </summary>
-    public bool InheritsOptions(OptionPropagation kind) => Target switch
+    internal bool InheritsOptions(OptionPropagation kind) => Target switch
     {
         nameof(Docs) or "--help" => false,
         nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "Kibana" or "LocalDown" =>
@@ -77,12 +77,12 @@ internal sealed record Advice(string Target, string? Argument = null)
         if (Invocation.Current is { } run) return run.Format(this);
         if (Target != Rerun.Target) return ToCommand(propagated: []).ToString();
 
-        // Without a run, there is nothing to repeat. The caller can replace this placeholder with NextCommand.For.
+        // Outside a run there is no command line to repeat.
         return string.Join(' ', [Invocation.Script, Target, .. ToArguments().Select(ShellSyntax.Posix.Quote)]);
     }
 
     /// <param name="propagated">The run's arguments that the command must repeat.</param>
-    public ShellCommand ToCommand(IEnumerable<string> propagated)
+    internal ShellCommand ToCommand(IEnumerable<string> propagated)
     {
         string[] argument = string.IsNullOrEmpty(Argument) ? [] : [Argument];
         return new([Invocation.Script, .. Target.Split(' '), .. argument, .. propagated, .. ToArguments()]);

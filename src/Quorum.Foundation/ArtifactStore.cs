@@ -50,23 +50,8 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
 
     public string WriteJson<T>(string name, T value, JsonTypeInfo<T> type) => WriteText(name, JsonSerializer.Serialize(value, type) + "\n");
 
-    /// <returns>Null when there is no such file or it cannot be read: a damaged or outdated file never stops a run.</returns>
-    public T? ReadJson<T>(string name, JsonTypeInfo<T> type) where T : class
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(File.ReadAllText(PathOf(name)), type);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Writes <c>&lt;stage&gt;.json</c>.</summary>
     public string Save(StageOutcome outcome) => WriteJson($"{outcome.Stage}.json", outcome, StageOutcomeJson.Default.StageOutcome);
-
-    public StageOutcome? Load(string stage) => ReadJson($"{stage}.json", StageOutcomeJson.Default.StageOutcome);
 
     private static void Replace(string path, byte[] content)
     {

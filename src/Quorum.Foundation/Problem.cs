@@ -14,12 +14,12 @@ internal record Problem(string What, Remedy Remedy)
 
     public static Problem? Of(StageException? refusal) => refusal is null ? null : new(refusal.Message, refusal.Remedy) { Cause = refusal };
 
-    /// <summary>Runs a check that throws on failure, as the checks in the public API do, and returns the failure as a problem.</summary>
-    public static Problem? Of(Action check)
+    /// <summary>Runs code that throws when it refuses its input, such as a parser, and returns the refusal.</summary>
+    public static Problem? OfRefused(Action read)
     {
         try
         {
-            check();
+            read();
             return null;
         }
         catch (StageException refusal)
@@ -38,6 +38,8 @@ internal record Problem(string What, Remedy Remedy)
         var message = string.Join('\n', refusals.Select(refusal => refusal.What));
         return new(message, Remedy.Join(refusals.Select(refusal => refusal.Remedy)));
     }
+
+    public StageException ToException() => Cause ?? new(What, Remedy);
 
     public override string ToString() => What;
 }

@@ -8,9 +8,9 @@ namespace Quorum.Foundation;
 /// The steps that a user can take to fix a problem, one per line. Write a remedy as an interpolated string, e.g. <c>$"correct the cause,
 /// then run {Advice.Deploy}"</c>. Commands in the string are formatted only when the remedy is printed.
 /// </summary>
-/// <remarks>A remedy is also a list of strings, so that it can be assigned to the public <see cref="StageOutcome.Next"/>.</remarks>
+/// <remarks>A remedy is also a list of strings, which is how the JSON files show it.</remarks>
 [InterpolatedStringHandler]
-internal sealed class Remedy : IReadOnlyList<string>
+public sealed class Remedy : IReadOnlyList<string>
 {
     private readonly List<RemedyStep> _lines = [RemedyStep.Empty];
 
@@ -32,13 +32,6 @@ internal sealed class Remedy : IReadOnlyList<string>
     public static implicit operator Remedy(Advice command) => new([RemedyStep.Empty.Append(command)]);
 
     public static implicit operator Remedy(string text) => new(text.Split('\n').Select(RemedyStep.Empty.Append));
-
-    /// <summary>
-    /// Wraps lines of advice for the user, one step per line. Plain strings are printed as written: Quorum does not add options such as
-    /// <c>--profile</c> to the commands in them.
-    /// </summary>
-    public static Remedy Of(IReadOnlyList<string> steps) =>
-        steps as Remedy ?? new(steps.Select(RemedyStep.Empty.Append));
 
     /// <summary>Returns the steps of several remedies, one after the other.</summary>
     public static Remedy Join(IEnumerable<Remedy> remedies) => new(remedies.SelectMany(remedy => remedy.Steps));
@@ -79,7 +72,7 @@ internal sealed class Remedy : IReadOnlyList<string>
 }
 
 /// <summary>One line of a remedy, made of text and commands.</summary>
-internal sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
+public sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
 {
     public static RemedyStep Empty { get; } = new([]);
 
@@ -100,7 +93,7 @@ internal sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
 }
 
 /// <summary>A part of a remedy step: either text, or a command that a user can copy.</summary>
-internal sealed record RemedyPart(string Words, Advice? Command)
+public sealed record RemedyPart(string Words, Advice? Command)
 {
     public override string ToString() => Command?.ToString() ?? Words;
 }

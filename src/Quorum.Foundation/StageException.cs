@@ -1,10 +1,10 @@
 namespace Quorum.Foundation;
 
 /// <summary>
-/// A failure that a person can act on, shown without a stack trace. The message says what failed, where and why; <see cref="WayOut"/> says
+/// A failure that a person can act on, shown without a stack trace. The message says what failed, where and why; <see cref="Remedy"/> says
 /// what to do, with the next command.
 /// </summary>
-public class StageException(string message, string wayOut, Exception? inner = null) : Exception(Few(message), inner)
+public class StageException(string message, Remedy remedy, Exception? inner = null) : Exception(Few(message), inner)
 {
     /// <summary>Problems that are told at once.</summary>
     internal const int LinesShown = 50;
@@ -12,22 +12,8 @@ public class StageException(string message, string wayOut, Exception? inner = nu
     // Above those shown, so that a message that was cut is not cut again when another one quotes it.
     private const int MostLines = LinesShown + 10;
 
-    /// <summary>
-    /// In a way out: the command that this run was started with, as the person typed it. Options that follow, <c>--name value</c>, take the
-    /// place of the same ones in it.
-    /// </summary>
-    public const string SameCommand = "./build.sh (again)";
-
-    internal StageException(string message, Remedy remedy, Exception? inner = null) : this(message, remedy.ToString(), inner)
-    {
-        if (remedy.Count <= MostLines) Remedy = remedy;
-    }
-
-    /// <summary><see cref="WayOut"/> as data.</summary>
-    internal Remedy Remedy { get; } = Few(wayOut);
-
     /// <summary>What to do, a line for each thing.</summary>
-    public string WayOut { get; } = Few(wayOut);
+    public Remedy Remedy { get; } = remedy.Count <= MostLines ? remedy : Few(remedy.ToString());
 
     /// <summary>What the stage had found out when it failed, for the report; null when there is nothing.</summary>
     public object? Evidence { get; set; }
@@ -35,9 +21,8 @@ public class StageException(string message, string wayOut, Exception? inner = nu
     /// <summary>A slot's machine or volume holds the work up, and nothing speaks against what was being deployed.</summary>
     internal bool IsHeldBySlot { get; init; }
 
-    public override string ToString() => WayOut.Length == 0
-        ? Message
-        : Message + string.Concat(WayOut.Split('\n').Select(line => $"{Environment.NewLine}  → {line.TrimEnd()}"));
+    public override string ToString() =>
+        Message + string.Concat(Remedy.Steps.Select(step => $"{Environment.NewLine}  → {step.ToString().TrimEnd()}"));
 
     /// <summary>All of a short list. Of a long one the first lines, and one that counts the rest.</summary>
     internal static IReadOnlyList<string> Few(IReadOnlyList<string> lines) =>

@@ -13,20 +13,20 @@ public sealed record StageOutcome(
     IReadOnlyList<KeyValuePair<string, string>> Facts,
     DateTimeOffset Started,
     TimeSpan Duration,
-    IReadOnlyList<string> Next)
+    Remedy Next)
 {
     /// <summary>Name of a fact that is no failure and that somebody should read; GitHub shows it as a warning.</summary>
     public const string Warning = "warning";
 
     public static StageOutcome Unchanged(string stage, string summary, params (string Name, string Value)[] facts) =>
-        new(stage, StageResult.Unchanged, summary, Pairs(facts), default, default, []);
+        new(stage, StageResult.Unchanged, summary, Pairs(facts), default, default, Remedy.None);
 
     public static StageOutcome Changed(string stage, string summary, params (string Name, string Value)[] facts) =>
-        new(stage, StageResult.Changed, summary, Pairs(facts), default, default, []);
+        new(stage, StageResult.Changed, summary, Pairs(facts), default, default, Remedy.None);
 
     /// <summary>In a dry run: the summary says what the stage would change.</summary>
     public static StageOutcome Planned(string stage, string summary, params (string Name, string Value)[] facts) =>
-        new(stage, StageResult.Planned, summary, Pairs(facts), default, default, []);
+        new(stage, StageResult.Planned, summary, Pairs(facts), default, default, Remedy.None);
 
     /// <summary>The same with one more fact.</summary>
     public StageOutcome With(string name, string value) => With(KeyValuePair.Create(name, value));
@@ -34,11 +34,8 @@ public sealed record StageOutcome(
     /// <summary>The same with more facts.</summary>
     public StageOutcome With(params KeyValuePair<string, string>[] facts) => this with { Facts = [.. Facts, .. facts] };
 
-    /// <summary><see cref="Next"/> as data.</summary>
-    internal Remedy Remedy => Remedy.Of(Next);
-
     /// <summary>Returns this outcome with more steps to take next.</summary>
-    internal StageOutcome Advising(Remedy next) => this with { Next = Remedy.Then(next) };
+    internal StageOutcome Advising(Remedy next) => this with { Next = Next.Then(next) };
 
     /// <summary>Returns this outcome with more warnings, whose remedies become steps to take next.</summary>
     internal StageOutcome Warn(params IEnumerable<Problem> warnings) =>

@@ -40,6 +40,6 @@ internal sealed partial class Lab
         const string arrow = "  → ";
         var printedSteps = run.Output.Split('\n').Where(line => line.StartsWith(arrow, StringComparison.Ordinal));
         var failure = LastReport().Stages.First(stage => stage.Result == StageResult.Failed);
-        return failure with { Next = [.. printedSteps.Select(line => line[arrow.Length..])] };
+        return failure with { Next = string.Join('\n', printedSteps.Select(line => line[arrow.Length..])) };
     }
 }

@@ -45,7 +45,7 @@ public interface IPack : IStage
             var outcome = CreatedOutcome(nameof(New), summary, version);
             return workflows.Warnings.Aggregate(outcome, (all, warning) => all.With(StageOutcome.Warning, warning)) with
             {
-                Next = [ShellCommand.Of($"cd {NewFolder}").Then(Advice.Deploy.ToCommand(propagated: [])).ToString()],
+                Next = ShellCommand.Of($"cd {NewFolder}").Then(Advice.Deploy.ToCommand(propagated: [])).ToString(),
             };
         }));
 

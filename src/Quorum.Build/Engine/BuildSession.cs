@@ -83,7 +83,7 @@ internal sealed class BuildSession
 
     /// <summary>Runs a long operation of a read-only command and shows its progress.</summary>
     public Task<T> ProgressAsync<T>(Func<IProgress<StageProgress>, Task<T>> work) =>
-        LiveProgress.RunAsync(_console, SystemClock.Instance, work, _display.ShowsAllProgress);
+        new LiveProgress(_console, SystemClock.Instance, _display.ShowsAllProgress).ShowAsync(name: null, work);
 
     /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
     public void PrintLast(string line) => _finalLines.Add(line);

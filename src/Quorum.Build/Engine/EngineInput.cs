@@ -69,24 +69,6 @@ internal static class EngineInput
         }
     }
 
-    /// <summary>Hides one of Quorum's targets from Nuke, so that a team can define a private target with the same name.</summary>
-    /// <remarks>
-    /// This replaces the internal delegate that Nuke uses to find targets. If that delegate is missing, nothing is hidden, and Nuke asks
-    /// the team to make its target public.
-    /// </remarks>
-    public static void HideTarget(PropertyInfo target)
-    {
-        var factory = typeof(NukeBuild).Assembly.GetType("Nuke.Common.Execution.ExecutableTargetFactory");
-
-        // Make Nuke search for targets once, so that the cached delegate exists and can be replaced.
-        factory?.GetMethod("GetTargetProperties", AllMemberFlags, [typeof(Type)])?.Invoke(null, [typeof(object)]);
-        var caches = factory?.GetNestedTypes(AllMemberFlags).SelectMany(type => type.GetFields(AllMemberFlags));
-        var cache = caches?.FirstOrDefault(field => field.IsStatic && field.FieldType == typeof(Func<MemberInfo, bool>));
-        if (cache?.GetValue(null) is not Func<MemberInfo, bool> isTarget) return;
-
-        cache.SetValue(null, (MemberInfo member) => member != target && isTarget(member));
-    }
-
     /// <summary>Whether Nuke was started only to list shell completions.</summary>
     private static bool IsCompletionRequest => Environment.GetCommandLineArgs() is [_, ":complete", ..];
 

@@ -12,19 +12,6 @@ internal static class OwnTargets
 {
     private const BindingFlags InstanceMemberFlags = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
-    /// <summary>Hides Quorum's <c>Shipper</c> target if the team's build defines its own <c>Shipper</c>.</summary>
-    /// <remarks>
-    /// Quorum declares <c>Shipper</c> in an interface. Without this method, Nuke would refuse to start a build in which the team has a
-    /// private target of the same name.
-    /// </remarks>
-    public static void PreferTeamShipper(Type build)
-    {
-        const string name = nameof(IApplications.Shipper);
-        var isPrivate = build.GetProperty(name, BindingFlags.NonPublic | BindingFlags.Instance)?.PropertyType == typeof(Target);
-        if (isPrivate || TeamInterfaceDefining(name, build) is not null)
-            EngineInput.HideTarget(typeof(IApplications).GetProperty(name)!);
-    }
-
     /// <summary>
     /// Refuses the run if a Quorum target would run instead of the team's target of the same name. That happens because in C# a base class
     /// member takes precedence over an interface member.

@@ -60,7 +60,8 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
     private bool IsWorthAReport(StageOutcome outcome) => !HasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
 
     private StageOutcome AsOutcome((string Target, string Message) failure) =>
-        new(failure.Target, StageResult.Failed, Redaction.Shared.Apply(failure.Message), [], runner.Context.Clock.Now, default, []);
+        new(failure.Target, StageResult.Failed, Redaction.Shared.Apply(failure.Message), [],
+            runner.Context.Clock.Now, default, Remedy.None);
 
     /// <summary>Prints the results of <c>./build.sh Verify</c>, if there are any, and saves them as JSON.</summary>
     private void ShowVerify()

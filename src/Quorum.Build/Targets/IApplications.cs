@@ -52,9 +52,4 @@ public interface IApplications : ISmokeTestCluster
         .Description("Gives a person a read-only login for selected indices, to use with Connect")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
         .Executes(() => Session.RunAsync(Session.Commands.Reader));
-
-    Target Shipper => _ => _
-        .Description("Gives a log shipper an append-only login for selected indices, and prints the connection settings")
-        .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
-        .Executes(() => Session.RunAsync(Session.Commands.Shipper));
 }

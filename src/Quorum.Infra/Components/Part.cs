@@ -56,10 +56,6 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
 
     /// <summary>Returns launch template arguments for an instance with an encrypted root volume and IMDSv2 required.</summary>
     /// <param name="hops">The hop limit of the instance metadata service. A container needs 2.</param>
-    protected static LaunchTemplateArgs Machine(
-        string name, string instanceType, string image, InstanceProfile profile, int hops) =>
-        Machine(name, instanceType, image, profile, hops, key: null);
-
     /// <param name="key">The root volume's KMS key, or null for the account's default key.</param>
     private protected static LaunchTemplateArgs Machine(
         string name, string instanceType, string image, InstanceProfile profile, int hops, Output<string>? key)

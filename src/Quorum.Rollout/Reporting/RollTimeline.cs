@@ -87,9 +87,6 @@ public enum SlotActivity
     /// <summary>Back, its copies are not all started.</summary>
     Recovering,
 
-    /// <summary>Watched before the next set.</summary>
-    Soaking,
-
     /// <summary>Being brought back to the previous revision.</summary>
     RollingBack,
 

@@ -15,8 +15,6 @@ public sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, 
 /// <summary>Lists the steps from the present cluster to the declared one. The new slots need not exist yet.</summary>
 public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArray<ReshapeStep> Steps)
 {
-    public bool IsEmpty => Steps.IsEmpty && Refusals.IsEmpty;
-
     /// <summary>Returns the steps that add, change and remove slots, and any reasons to refuse the change.</summary>
     /// <param name="ecs">The state of every slot's ECS service, including the slots being removed.</param>
     /// <param name="cluster">The state of Elasticsearch, for the same slots.</param>

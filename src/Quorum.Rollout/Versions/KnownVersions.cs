@@ -126,21 +126,14 @@ public sealed class KnownVersions
     /// <summary>Refuses a version with a known problem, and a step to it that loses or blocks data.</summary>
     /// <param name="running">Versions that slots run now; several in the middle of an upgrade, none at first.</param>
     /// <param name="allowed">Names of problems that are accepted, from <c>--allow-versions</c>.</param>
-    /// <returns>Names of the problems that were accepted; empty as a rule.</returns>
-    /// <exception cref="StageException">There is a problem that is not allowed by name; all of them at once.</exception>
-    public IReadOnlyList<string> Require(IEnumerable<string> running, string target, IReadOnlyCollection<string>? allowed = null)
+    /// <returns>All problems that are not allowed by name, or null if there are none.</returns>
+    internal Problem? Refusal(IEnumerable<string> running, string target, IReadOnlyCollection<string>? allowed = null)
     {
         var to = ElasticsearchVersion.Parse(target);
-        var ofTheVersion = Versions.Where(bad => IsWithin(to, bad.From, bad.To)).Select(bad => (
-            Step: target,
-            Problem: new KnownProblem(bad.Name, bad.Problem, $"use {bad.FixedIn} or later", bad.Source, false)));
         var present = running.Select(ElasticsearchVersion.Parse).ToList();
-        var ofTheStep = present.SelectMany(from => AgainstStep(from, to).Select(problem => (
-            Step: $"{from} → {target}",
-            Problem: problem)));
-        var known = ofTheVersion.Concat(ofTheStep).ToList();
-        var refused = known.Where(found => allowed?.Contains(found.Problem.Name) != true).ToList();
-        if (refused.Count == 0) return [.. known.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal)];
+        var refused = ProblemsOf(present, target).Where(found => allowed?.Contains(found.Problem.Name) != true).ToList();
+        if (refused.Count == 0) return null;
+
         var lines = refused.Select(found =>
             $"Elasticsearch {found.Step} is refused: {found.Problem.Text} "
                 + $"(check {found.Problem.Name}; documented in {found.Problem.Source}, as of {AsOf})");
@@ -150,9 +143,20 @@ public sealed class KnownVersions
         var otherwise = refused.Exists(found => found.Problem.NeverStarts)
             ? "no option can make Elasticsearch accept the refused version change"
             : $"or accept the risk with --allow-versions {string.Join('+', names)}";
-        throw new StageException(
-            string.Join(Environment.NewLine, lines),
-            $"{wayOut}; {otherwise}");
+        return new(string.Join(Environment.NewLine, lines), $"{wayOut}; {otherwise}");
+    }
+
+    /// <summary>Returns the names of the problems that a step has, whether they are allowed or not.</summary>
+    public IReadOnlyList<string> ProblemNames(IEnumerable<string> running, string target) =>
+        [.. ProblemsOf(running.Select(ElasticsearchVersion.Parse), target).Select(found => found.Problem.Name).Distinct()];
+
+    private IEnumerable<(string Step, KnownProblem Problem)> ProblemsOf(IEnumerable<ElasticsearchVersion> running, string target)
+    {
+        var to = ElasticsearchVersion.Parse(target);
+        var ofTheVersion = Versions.Where(bad => IsWithin(to, bad.From, bad.To))
+            .Select(bad => (target, new KnownProblem(bad.Name, bad.Problem, $"use {bad.FixedIn} or later", bad.Source, false)));
+        var ofTheStep = running.SelectMany(from => AgainstStep(from, to).Select(problem => ($"{from} → {target}", problem)));
+        return ofTheVersion.Concat(ofTheStep);
     }
 
     /// <summary>

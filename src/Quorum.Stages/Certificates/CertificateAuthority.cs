@@ -59,10 +59,6 @@ public sealed class CertificateAuthority : IDisposable
             key);
     }
 
-    /// <param name="pem">As <see cref="ToPem"/> wrote it.</param>
-    /// <exception cref="StageException">It is something else.</exception>
-    public static CertificateAuthority Read(string pem) => Read(pem, "/quorum-ca/<cluster>/current");
-
     /// <param name="parameter">The SSM parameter that holds the CA, for the error message.</param>
     internal static CertificateAuthority Read(string pem, string parameter)
     {

@@ -116,9 +116,4 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
             var survey = await client.SurveyAsync(cancellation);
             return (survey.WhyUnreachable, survey.Member?.KnownNodeCount ?? 0);
         }, cancellation);
-
-    /// <summary>Reads the last lines that the slots' containers wrote within the hour. It changes nothing.</summary>
-    /// <param name="slot">Null for all slots.</param>
-    public Task<IReadOnlyList<LogLine>> LogsAsync(string? slot, CancellationToken cancellation) =>
-        new ClusterLogs(context, Infra).ReadLastLinesAsync(slot, ClusterLogs.DefaultLineCount, cancellation);
 }

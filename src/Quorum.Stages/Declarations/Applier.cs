@@ -145,7 +145,7 @@ internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchCli
         {
             // One of Quorum's own checks refused the change. A StageException that wraps another error, such as an AWS outage, is not
             // caught here: it stops the run, and the next run resumes at this step.
-            return $"{refused.Message} → {refused.WayOut}";
+            return $"{refused.Message} → {refused.Remedy}";
         }
     }
 

@@ -13,9 +13,10 @@ internal static class CheckoutFiles
     /// <returns>Null if no file is refused.</returns>
     public static HeldBackException? Refusal(CommandRun run)
     {
-        var ofDefinitions = Problem.Of(() => ClusterDeclarations.Read(run.Settings));
-        Problem?[] problems = [ofDefinitions, Problem.Of(() => _ = run.Image.Source), Problem.Of(() => _ = run.Image.Kibana?.Source)];
-        if (Problem.ToException(problems) is not { } refusal) return null;
+        var ofDefinitions = ClusterDeclarations.FindRefusal(run.Settings);
+        var ofImage = Problem.OfRefused(() => _ = run.Image.Source);
+        var ofKibana = Problem.OfRefused(() => _ = run.Image.Kibana?.Source);
+        if (Problem.ToException([ofDefinitions, ofImage, ofKibana]) is not { } refusal) return null;
 
         return new(refusal.Message, refusal.Remedy) { IsCheckoutIncomplete = ofDefinitions is not null };
     }

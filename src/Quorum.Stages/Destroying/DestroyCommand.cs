@@ -20,7 +20,7 @@ namespace Quorum.Destroying;
 /// <summary>Asks for confirmation, stops the cluster, and deletes the infrastructure except for the resources that hold data.</summary>
 /// <param name="DeleteData">Data volumes, the snapshot bucket or keys to delete as well, joined by +.</param>
 /// <param name="Confirm">The cluster's name, which confirms the deletion without an interactive prompt.</param>
-internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
+internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Command
 {
     public override bool UsesFactCache => false;
 
@@ -63,16 +63,9 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         // Record in SSM that Destroy has begun. Quorum's AWS SDK clients do this before their first write, but Destroy's first change may
         // go through Pulumi, which bypasses those clients.
         await run.Work.BeforeWriteAsync(Change.Prepares);
-        await teardown.PrepareAsync(plan, run.Cancellation);
         try
         {
-            await run.Work.BeforeWriteAsync(Change.Lasting);
-            await RecordIntentAsync(context, stack.State.Graph, plan, run.Cancellation);
-            await new ClusterShutdown(context, stack.State.Graph).RunAsync(run.Progress, run.Cancellation);
-            await teardown.EmptyBucketsAsync(plan, run.Cancellation);
-
-            if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(WorkConditions.DeletingDataMarker);
-            var outcome = await teardown.RunAsync(plan, run.Cancellation);
+            var outcome = await teardown.RunAsync(plan, StopClusterAsync, RecordDataDeletionAsync, run.Cancellation);
 
             await RecordResultAsync(context, plan, run.Cancellation);
             await run.Work.DeleteAllRecordsAsync();
@@ -92,12 +85,24 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             throw new StageException(
                 $"The cluster could not be taken down: {e.Message}", AwsFailures.WayOut(e, permissions), e);
         }
+
+        async Task StopClusterAsync()
+        {
+            await run.Work.BeforeWriteAsync(Change.Lasting);
+            await RecordIntentAsync(context, stack.State.Graph, plan, run.Cancellation);
+            await new ClusterShutdown(context, stack.State.Graph).RunAsync(run.Progress, run.Cancellation);
+        }
+
+        async Task RecordDataDeletionAsync()
+        {
+            if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(WorkConditions.DeletingDataMarker);
+        }
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var context = run.Context;
-        var stage = new DestroyStage(context.Clock) { Clients = context.StackClients };
+        var stage = new DestroyStage(new(context.Clock, Handler: null, context.StackClients));
         var (plan, stack, readError) = await stage.PreviewAsync(run.Settings, DataToDelete, run.Cancellation);
         if (stack is not null) new StackLog(run.Progress).ReportPlan(Teardown.StepsOf(stack, plan), "would");
         if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))
@@ -117,7 +122,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     }
 
     /// <summary>Shows what would be deleted, and prompts for the cluster's name unless it was passed with <c>--confirm</c>.</summary>
-    public virtual bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output)
+    private bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output)
     {
         var kept = Words.List(plan.KeptNames, none: "only resources outside the Pulumi stack");
         output.Say($"{Words.Count(plan.Deleted.Count, "resource")} of {clusterName} will be deleted. Kept: {kept}.");

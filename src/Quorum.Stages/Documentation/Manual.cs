@@ -7,8 +7,6 @@ namespace Quorum.Documentation;
 /// <summary>Shows Quorum's documentation for the <c>Docs</c> command, even in a repository without Quorum's source.</summary>
 public sealed class Manual(IEnumerable<ManualPage> pages)
 {
-    public const string Command = "./build.sh Docs";
-
     private const string Folder = "docs/";
 
     private const string FirstPage = "concepts";
@@ -17,22 +15,6 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     private const string ContributorHeading = "## In Quorum's own repository";
 
     private const string ContributorPageNote = "This page is about Quorum's own repository. Its commands run only there.";
-
-    /// <summary>Maps the old names of merged or renamed pages to their current names.</summary>
-    private static readonly Dictionary<string, string> PreviousNames = new()
-    {
-        ["applications"] = "access",
-        ["first-year"] = "access",
-        ["class-b-failure"] = "failed-upgrade",
-        ["mutation"] = "testing",
-        ["mutation-results"] = "testing",
-        ["rehearsal-checks"] = "rehearsal",
-        ["reshaping-checks"] = "rehearsal",
-        ["rights"] = "permissions",
-        ["roll-comparison"] = "benchmarks",
-        ["speed"] = "benchmarks",
-        ["what-ends"] = "expiry",
-    };
 
     /// <summary>The page that explains each target. A target such as <c>Plan</c> needs no entry, because a page has its name.</summary>
     private static readonly (string Page, string[] Targets)[] TargetPages =
@@ -135,7 +117,6 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         var name = ManualPage.NameOf(requestedName);
         var found = Pages.FirstOrDefault(page => page.Name == name);
         if (found is not null) return found;
-        if (PreviousNames.TryGetValue(name, out var currentName)) return Find(currentName);
         if (PageOfTarget(name) is { } targetPage) return Find(targetPage);
 
         var suggestions = string.Concat(SimilarNames(name).Select(similar => $"{Advice.Docs(similar)}\n"));

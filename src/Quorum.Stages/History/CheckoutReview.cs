@@ -89,7 +89,7 @@ internal sealed class CheckoutReview(StageContext context)
         if (folder != SourceFolders.Definitions) return WorkingTree.MissingIn(Root, folder, followsLinks: false);
 
         // A broken link is harmless if nothing reads it. An editor's lock file is an example.
-        var isReadable = new Lazy<bool>(() => Problem.Of(() => ClusterDeclarations.Read(context.Settings)) is null);
+        var isReadable = new Lazy<bool>(() => ClusterDeclarations.FindRefusal(context.Settings) is null);
         var all = WorkingTree.MissingIn(Root, folder, followsLinks: true);
         return all.Where(missing => missing.Kind != MissingKind.BrokenLink || !isReadable.Value);
     }

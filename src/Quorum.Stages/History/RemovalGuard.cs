@@ -49,25 +49,6 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// <summary>Decides whether the changes returned by <see cref="ReadChangesAsync"/> are allowed.</summary>
     public RemovalPolicy Policy => new(context.Settings, confirm, RerunCommand);
 
-    /// <summary>
-    /// Checks the stack, the images and <c>cluster/</c> for unconfirmed removals. If the cluster does not respond, <c>cluster/</c> is
-    /// checked after the roll.
-    /// </summary>
-    public async Task RequireAsync(CancellationToken cancellation)
-    {
-        var refusal = await RefusalAsync(cancellation);
-        if (refusal is not null) throw refusal;
-    }
-
-    /// <returns>Null when the deployment may go ahead.</returns>
-    public async Task<StageException?> RefusalAsync(CancellationToken cancellation)
-    {
-        var parts = await ReadChangesAsync(cancellation);
-        var refusal = Policy.Refusal(parts);
-        if (refusal is null) PrintRemovals(parts);
-        return refusal;
-    }
-
     public async Task<List<ForeignChanges>> ReadChangesAsync(CancellationToken cancellation, bool onlyTheStack = false)
     {
         ReviewCheckout(onlyTheStack ? SourceFolders.StackFolders : SourceFolders.All(context.Settings));
@@ -110,7 +91,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// <returns>A value for <see cref="RetentionBaseline"/>, or null if the folder is refused or declares no retention.</returns>
     public async Task<string?> ReadRetentionBaselineAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        if (Problem.Of(() => _ = context.Desired.Declared) is not null || !DeclaresRetentions) return null;
+        if (Problem.OfRefused(() => _ = context.Desired.Declared) is not null || !DeclaresRetentions) return null;
 
         return await new RetentionCuts(client, context.Desired.Declared, context.Clock.Now, cancellation).BaselineAsync();
     }

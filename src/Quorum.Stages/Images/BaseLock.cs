@@ -19,17 +19,21 @@ public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
     /// True for an AWS account: an unpinned base image is refused. The embedded AWS accepts it, so that a fresh clone works offline.
     /// </param>
     /// <exception cref="StageException">It must be pinned and is not.</exception>
-    public string? DigestOf(string reference, bool requirePinned)
+    public string? DigestOf(string reference, bool requirePinned) =>
+        requirePinned && RefusalIfUnpinned(reference) is { } refusal ? throw refusal.ToException() : Find(reference)?.Digest;
+
+    internal Problem? RefusalIfUnpinned(string reference)
     {
-        var locked = Images.GetValueOrDefault(reference)
-            ?? Images.FirstOrDefault(pair => pair.Key.EndsWith('*') && reference.StartsWith(pair.Key[..^1], StringComparison.Ordinal))
-                .Value;
-        return locked?.Digest is null && requirePinned
-            ? throw new StageException(
-                $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "the file has no entry for this image"}).",
-                Advice.To(Pin).With("--base-image", reference))
-            : locked?.Digest;
+        var locked = Find(reference);
+        if (locked?.Digest is not null) return null;
+
+        return new(
+            $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "the file has no entry for this image"}).",
+            Advice.To(Pin).With("--base-image", reference));
     }
+
+    private LockedBase? Find(string reference) => Images.GetValueOrDefault(reference)
+        ?? Images.FirstOrDefault(pair => pair.Key.EndsWith('*') && reference.StartsWith(pair.Key[..^1], StringComparison.Ordinal)).Value;
 
     /// <summary>Says whether any version of this image is pinned.</summary>
     internal bool HasRepositoryOf(string reference)

@@ -76,7 +76,9 @@ public sealed class BasePinner(HttpClient http, IClock clock)
         while (await FindAsync($"{repository}:{Next(newest)}", cancellation) is { } found) (newest, digest) = (Next(newest), found);
         if (digest.Length == 0) return StageOutcome.Unchanged(stage, $"the registry has no patch release after Elasticsearch {newest}");
 
-        settings.KnownVersions.Require([settings.ElasticsearchVersion], $"{newest}", settings.AllowVersions);
+        var refusal = settings.KnownVersions.Refusal([settings.ElasticsearchVersion], $"{newest}", settings.AllowVersions);
+        if (refusal is not null) throw refusal.ToException();
+
         var signed = await SignedByAsync(settings, digest, cancellation);
         (string, string)[] facts =
         [

@@ -58,7 +58,7 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         {
             var pins = BaseLock.Read(settings.Root);
             var bases = new[] { this, Kibana }.OfType<PlannedImage>().Select(image => image.Settings.BaseImage);
-            return Problem.ToException(bases.Select(image => Problem.Of(() => pins.DigestOf(image, settings.Cloud == CloudKind.Aws))));
+            return settings.Cloud == CloudKind.Aws ? Problem.ToException(bases.Select(pins.RefusalIfUnpinned)) : null;
         }
     }
 

@@ -103,12 +103,6 @@ public sealed partial record AccountRequest(
         return chosen;
     }
 
-    /// <summary>
-    /// Returns the command line that applies an action to this login, such as <c>./build.sh Reader --reader-name ada --login-action
-    /// rotate</c>.
-    /// </summary>
-    public string Command(LoginAction action) => AdviceTo(action).ToString();
-
     /// <inheritdoc cref="Command"/>
     internal Advice AdviceTo(LoginAction action) =>
         action == LoginAction.Create ? CommandWithName : CommandWithName.With("--login-action", $"{action}".ToLowerInvariant());

@@ -44,14 +44,6 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         }
     }
 
-    /// <summary>
-    /// Changes all passwords. For our own users the other one of the pair gets the new password and is then named in SSM; both work until
-    /// <see cref="RetireAsync"/>. <c>elastic</c> has no twin: its next password is in SSM before the cluster gets it, and whoever is
-    /// refused tries that one.
-    /// </summary>
-    /// <exception cref="StageException">The cluster has no users.</exception>
-    public Task<IReadOnlyList<string>> RotateAsync(CancellationToken cancellation) => RotateAsync([], cancellation);
-
     /// <param name="done">The users that an interrupted run has put in use. They stay.</param>
     internal async Task<IReadOnlyList<string>> RotateAsync(IReadOnlyList<string> done, CancellationToken cancellation)
     {

@@ -14,7 +14,7 @@ namespace Quorum.Logins;
 internal abstract record LoginCommand : Command
 {
     /// <summary>The parsed and validated options.</summary>
-    private AccountRequest Request { get => field ??= Read(); init; }
+    private AccountRequest Request => field ??= Read();
 
     private string PermissionVerb => Request.Kind switch
     {
@@ -24,20 +24,7 @@ internal abstract record LoginCommand : Command
         _ => "read",
     };
 
-    /// <summary>Returns the command for a request that has already been parsed.</summary>
-    public static LoginCommand For(AccountRequest request)
-    {
-        LoginCommand command = request.Kind switch
-        {
-            AccountKind.Application => new ApplicationCommand(request.Name, null, null, null),
-            AccountKind.Shipper => new ShipperCommand(request.Name, null, null, null),
-            AccountKind.Monitoring => new MonitoringCommand(request.Name, null, null),
-            _ => new ReaderCommand(request.Name, null, null),
-        };
-        return command with { Request = request };
-    }
-
-    public static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
+    private static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
     {
         { Name: null } => "would list who has a login",
         { KeySetting.IsWanted: true } => $"would create or update the role, user, stored password and API key of {request.Name}",

@@ -7,13 +7,13 @@ internal static class HtmlStyle
         :root { color-scheme: light dark; --ground:#fff; --panel:#f4f6f8; --line:#d3d9e0; --text:#1b2430; --soft:#55606e; --link:#0b5cad;
           --good:#1a7f37; --warn:#8a5a00; --bad:#c0222b; --serve:#dfe5eb;
           --preparing:#62749d; --stopping:#b3541e; --starting:#8250df; --joining:#0969da; --recovering:#1b7c83;
-            --soaking:#5b8a3a; --rollingback:#a8437f; --failed:#c0222b;
+            --rollingback:#a8437f; --failed:#c0222b;
           --hgreen:#1f883d; --hyellow:#ad7f00; --hred:#cf222e; --hnone:#6e7781; --gap:#cf222e; --wait:#9a6700; }
         @media (prefers-color-scheme: dark) { :root { --ground:#0f141a; --panel:#182029; --line:#33404d; --text:#e6edf3;
           --soft:#a3b1bf; --link:#6cb6ff;
           --good:#57c26b; --warn:#e0b040; --bad:#ff7b72; --serve:#2a3541;
           --preparing:#93a7d1; --stopping:#f0883e; --starting:#b98cff; --joining:#58a6ff; --recovering:#39c5cf;
-            --soaking:#8ccf5e; --rollingback:#f778ba; --failed:#ff6a61;
+            --rollingback:#f778ba; --failed:#ff6a61;
           --hgreen:#3fb950; --hyellow:#d9b13b; --hred:#f85149; --hnone:#8b949e; --gap:#ff6a61; --wait:#d29922; } }
         * { box-sizing: border-box; }
         body { margin:0; background:var(--ground); color:var(--text);
@@ -60,7 +60,7 @@ internal static class HtmlStyle
         svg .serve { fill:var(--serve); } svg .preparing { fill:var(--preparing); }
         svg .stopping { fill:var(--stopping); } svg .starting { fill:var(--starting); }
         svg .joining { fill:var(--joining); }
-        svg .recovering { fill:var(--recovering); } svg .soaking { fill:var(--soaking); }
+        svg .recovering { fill:var(--recovering); }
         svg .rollingback { fill:var(--rollingback); } svg .failed { fill:var(--failed); }
         svg .hgreen { fill:var(--hgreen); } svg .hyellow { fill:var(--hyellow); }
         svg .hred { fill:var(--hred); } svg .hnone { fill:var(--hnone); } svg .gap { fill:var(--gap); }

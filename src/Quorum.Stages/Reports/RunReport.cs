@@ -58,12 +58,9 @@ public sealed record RunReport
 
     internal string InfraChanges => Words.Count(Infra.Count, Subject.IsDryRun ? "planned change" : "change");
 
-    /// <summary>Without what <see cref="Failure"/> says.</summary>
-    public IEnumerable<string> Next => NextSteps.Select(step => step.Text);
-
     /// <summary><see cref="Next"/> as data.</summary>
     internal IEnumerable<RemedyStep> NextSteps =>
-        Stages.SelectMany(stage => stage.Remedy.Steps).DistinctBy(step => step.Text).Where(step => !IsTold(step.Text));
+        Stages.SelectMany(stage => stage.Next.Steps).DistinctBy(step => step.Text).Where(step => !IsTold(step.Text));
 
     /// <summary>Whether <see cref="Failure"/> has this text, so that nothing is said twice.</summary>
     public bool IsTold(string text) => Failure.ReplaceLineEndings("\n").Contains(text.ReplaceLineEndings("\n"), StringComparison.Ordinal);

@@ -25,11 +25,6 @@ public static class RunSummary
             console.Say($"  {name}: {redaction.Apply(text).ReplaceLineEndings($"{Environment.NewLine}    ")}");
     }
 
-    /// <param name="hasReport">True to print the path of the HTML report, which has more details.</param>
-    /// <param name="redaction">Hides secrets in the output. If null, the process-wide instance is used.</param>
-    public static void WriteEnd(IAnsiConsole console, IReadOnlyList<StageOutcome> stages, bool hasReport, Redaction? redaction = null) =>
-        WriteEnd(console, new RunSubject(), stages, hasReport, redaction);
-
     internal static void WriteEnd(
         IAnsiConsole console, RunSubject subject, IReadOnlyList<StageOutcome> stages, bool hasReport, Redaction? redaction = null)
     {

@@ -47,9 +47,6 @@ public static class StepSummary
         return text.ToString();
     }
 
-    /// <summary>The summary of a run that was refused before its first stage.</summary>
-    public static string RenderRefusal(IReadOnlyList<string> problems) => RenderFailure("Refused, nothing was changed", problems);
-
     /// <summary>The summary of a failure that no stage reports.</summary>
     internal static string RenderFailure(string headline, IReadOnlyList<string> problems) =>
         $"## ❌ {Markdown.Inline(headline)}\n\n{string.Concat(problems.Select(problem => $"- {Markdown.Inline(problem)}\n"))}";

@@ -35,7 +35,7 @@ internal sealed partial class WorkflowInputs(Func<string, string?> readVariable,
         if (readVariable(EnvironmentVariable) is not { Length: > 0 } environment) return "";
 
         var commands = report.Stages
-            .SelectMany(stage => stage.Remedy.Steps)
+            .SelectMany(stage => stage.Next.Steps)
             .SelectMany(step => MessageParts.Of(step.Text))
             .Where(CanRunInWorkflow)
             .Select(part => WorkflowRunCommand(part, environment, report.Succeeded))

@@ -19,7 +19,7 @@ internal sealed class FolderAfterRestore(RestoreSession session)
     {
         if (CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.Definitions) is { } missing) return missing;
 
-        var refusal = Problem.Of(() => ClusterDeclarations.Read(run.Settings));
+        var refusal = ClusterDeclarations.FindRefusal(run.Settings);
         return refusal is null ? null : new($"a file is refused:\n{refusal.What}", refusal.Remedy);
     }
 

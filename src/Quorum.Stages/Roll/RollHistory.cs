@@ -69,7 +69,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         {
             Outcome = outcome,
             Reason = ReshapeError?.Message ?? last.Reason,
-            WayOut = ReshapeError?.WayOut ?? last.WayOut,
+            WayOut = ReshapeError?.Remedy.ToString() ?? last.WayOut,
             Sets = sets,
             Touched = [.. reports.SelectMany(report => report.Touched).Distinct()],
             Created = [.. reports.SelectMany(report => report.Created)],

@@ -37,14 +37,6 @@ public sealed record IndexDigest(long Count, string Sha256)
             .ToListAsync(cancellation));
     }
 
-    /// <summary>All that was written so far.</summary>
-    public static async Task<IndexDigest> ReadAsync(ElasticsearchClient client, string index, CancellationToken cancellation) =>
-        await ReadUpToAsync(client, index, MostDocuments, cancellation) is { Sha256: not "" } digest
-            ? digest
-            : throw new StageException(
-                $"Index {index} has more than {MostDocuments} documents, which is too many for a checksum.",
-                $"choose a smaller index: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
-
     /// <summary>Systems Manager keeps the output of a command, so the bastion makes the same sum with digest.py.</summary>
     private static Task<IndexDigest> OnTheBastionAsync(ElasticsearchClient client, string index, long most, CancellationToken cancellation)
     {

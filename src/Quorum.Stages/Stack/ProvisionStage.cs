@@ -186,12 +186,6 @@ public sealed class ProvisionStage(
         return plan with { Warnings = [.. plan.Warnings, warning] };
     }
 
-    /// <summary>Returns what <see cref="RunAsync"/> would change, without modifying AWS, the Pulumi state or the repository.</summary>
-    /// <exception cref="StageException">A safety check would refuse the plan.</exception>
-    public async Task<IReadOnlyList<InfraChange>> PreviewAsync(
-        QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        (await PlanAsync(settings, progress, cancellation)).Changes;
-
     internal async Task<StackPlan> PlanAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, canWrite: false, progress, cancellation);

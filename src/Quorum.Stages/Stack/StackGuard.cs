@@ -20,10 +20,10 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 
     public async Task RequireAsync(StackState state, CancellationToken cancellation)
     {
-        if (state.Owner is not null) _identity.RequireSameCluster(state.Owner);
+        if (state.Owner is { } owner && _identity.RefusalOfOtherCluster(owner) is { } otherCluster) throw otherCluster;
 
         var (stateLocation, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
-        _identity.RequireSameStateLocation(stateLocation);
+        if (_identity.RefusalOfOtherLocation(stateLocation) is { } otherLocation) throw otherLocation;
 
         // If the stack has one of the cluster's Auto Scaling groups, it owns the cluster, because AWS rejects a second group of the same
         // name. Having the ECS cluster proves nothing, because CreateCluster also succeeds if the cluster already exists.

@@ -16,22 +16,23 @@ internal sealed class StackIdentity(QuorumSettings settings)
     public bool BelongsTo(StackOwner owner) => Describe(owner) == Cluster;
 
     /// <param name="owner">The cluster that the stack's resources belong to.</param>
-    public void RequireSameCluster(StackOwner owner)
+    public WrongStackException? RefusalOfOtherCluster(StackOwner owner)
     {
-        if (BelongsTo(owner)) return;
+        if (BelongsTo(owner)) return null;
 
-        throw new WrongStackException(
+        return new(
             $"The {StateLocation} belongs to the cluster {Describe(owner)}, not to {Cluster}.",
             $"to deploy a separate cluster, set \"stateBackend\" in {ProfileFile} to a folder that no other repository uses\n"
                 + "if you meant the cluster that this stack belongs to, correct ClusterName, DeployAccount and DeployRegion");
     }
 
     /// <param name="recordedLocation">The location of this cluster's Pulumi state according to SSM, or null if unknown.</param>
-    public void RequireSameStateLocation(StateLocation? recordedLocation)
+    public WrongStackException? RefusalOfOtherLocation(StateLocation? recordedLocation)
     {
-        if (recordedLocation?.MayEqual(StateLocation) == false)
-            throw WrongBackendError(
-                $"The cluster {Cluster} has its state in the {recordedLocation}, not in the {StateLocation}, which these settings select.");
+        if (recordedLocation?.MayEqual(StateLocation) != false) return null;
+
+        return WrongBackendError(
+            $"The cluster {Cluster} has its state in the {recordedLocation}, not in the {StateLocation}, which these settings select.");
     }
 
     public WrongStackException WrongBackendError(string message) => new(

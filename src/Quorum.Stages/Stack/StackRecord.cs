@@ -21,8 +21,6 @@ internal sealed record StackRecord(StateLocation? Home, IReadOnlyList<EngineRun>
 {
     public static StackRecord None { get; } = new(null, []);
 
-    public static string ParameterOf(QuorumSettings settings) => settings.ParameterPath + RecordName.Stack;
-
     public static async Task<StackRecord> ReadAsync(
         IAmazonSimpleSystemsManagement ssm, QuorumSettings settings, CancellationToken cancellation)
     {

@@ -66,8 +66,21 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
             $"log in as an administrator of the account, then {Advice.Rerun}");
     }
 
+    /// <summary>Carries out a confirmed plan.</summary>
+    /// <param name="stopCluster">Stops the nodes. It is called once nothing is known to block the deletion.</param>
+    /// <param name="beforeDeletion">Is called when only the deletion of the resources is left.</param>
+    public async Task<StageOutcome> RunAsync(
+        DestroyPlan plan, Func<Task> stopCluster, Func<Task> beforeDeletion, CancellationToken cancellation)
+    {
+        await PrepareAsync(plan, cancellation);
+        await stopCluster();
+        await EmptyBucketsAsync(plan, cancellation);
+        await beforeDeletion();
+        return await DeleteAsync(plan, cancellation);
+    }
+
     /// <summary>Detects a stack lock or a missing permission early, while the cluster is still running. Deletes nothing.</summary>
-    public async Task PrepareAsync(DestroyPlan plan, CancellationToken cancellation)
+    private async Task PrepareAsync(DestroyPlan plan, CancellationToken cancellation)
     {
         foreach (var bucket in ResourcesWith(plan.Deleted).Where(IsBucket))
             await CallBucketAsync(bucket, "listed", "s3:ListBucketVersions", s3 => s3.FirstPageOfVersionsAsync(cancellation));
@@ -81,12 +94,12 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
     /// Empties the buckets that will be deleted. Call this after all nodes have stopped writing. Without this step, Pulumi would delete a
     /// bucket's policy and public access block, and then fail to delete the non-empty bucket.
     /// </summary>
-    public async Task EmptyBucketsAsync(DestroyPlan plan, CancellationToken cancellation)
+    private async Task EmptyBucketsAsync(DestroyPlan plan, CancellationToken cancellation)
     {
         foreach (var bucket in ResourcesWith(plan.Deleted).Where(IsBucket)) await EmptyAsync(bucket, cancellation);
     }
 
-    public async Task<StageOutcome> RunAsync(DestroyPlan announcedPlan, CancellationToken cancellation)
+    private async Task<StageOutcome> DeleteAsync(DestroyPlan announcedPlan, CancellationToken cancellation)
     {
         // The refresh may have removed some planned resources from the state, and Pulumi rejects an unknown URN.
         var deleted = ResourcesWith(announcedPlan.Deleted);

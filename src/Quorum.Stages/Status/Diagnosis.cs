@@ -42,10 +42,6 @@ internal static class Diagnosis
         CertificateProblems.Expiring,
     ];
 
-    /// <returns>Null when nothing is wrong.</returns>
-    public static DiagnosedProblem? Of(Symptoms symptoms) =>
-        Detectors.Select(find => find(symptoms)).FirstOrDefault(found => found is not null);
-
     /// <summary>
     /// Returns every problem that applies, with causes first. Later problems may only be effects of the first.
     /// </summary>

@@ -9,7 +9,7 @@ namespace Quorum.Verification;
 /// first change on AWS. What the slots' tasks need is checked right before the roll, because ProvisionInfra repairs most of it. Slots,
 /// agents and volumes are not checked here: the roll has its own rules for them.
 /// </summary>
-public static class Preflight
+internal static class Preflight
 {
     public static IReadOnlyList<string> BeforeTheFirstChange { get; } = ["account", "not-root"];
 
@@ -20,15 +20,12 @@ public static class Preflight
 
     /// <param name="names">Names of the checks to run.</param>
     /// <param name="skipped">Names of skipped rules; the result mentions them.</param>
-    /// <returns>Facts for the stage's outcome.</returns>
-    /// <exception cref="StageException">At least one check failed. The message has all of them, each with its remedy.</exception>
-    public static KeyValuePair<string, string> Require(
-        VerifyFacts facts, IReadOnlyList<string> names, ImmutableHashSet<string> skipped, IProgress<StageProgress> progress)
+    public static PreflightResult Run(VerifyFacts facts, IReadOnlyList<string> names, ImmutableHashSet<string> skipped)
     {
         var checks = VerifyChecks.All.Where(check => names.Contains(check.Name) && !skipped.Contains(check.Name));
-        var made = VerifyResult.Of(facts, checks, progress, default, default);
+        var made = VerifyResult.Of(facts, checks, default, default);
         // Skipping the check of the account is not offered: the run would change another account.
-        made.Require(
+        var refusal = made.Refusal(
             "A check stopped the run. Nothing was changed yet", names.Intersect(BeforeTheFirstChange).Any() ? null : OrSkip);
         (string What, IEnumerable<string> Names)[] parts =
         [
@@ -37,9 +34,13 @@ public static class Preflight
             ("skipped on request", names.Where(skipped.Contains)),
         ];
         var told = parts.Where(part => part.Names.Any()).Select(part => $"{part.What}: {string.Join(", ", part.Names)}");
-        return new("Conditions", string.Join("; ", told));
+        return new(made, Problem.Of(refusal), new("Conditions", string.Join("; ", told)));
     }
 
     private static string OrSkip(IEnumerable<string> failed) =>
         $"or, if you know that the check is wrong: {Advice.Rerun.With("--skip-rules", string.Join('+', failed))}";
 }
+
+/// <param name="Refusal">All failed checks, each with its remedy. Null if none failed.</param>
+/// <param name="Note">What was checked, for the stage's outcome.</param>
+internal sealed record PreflightResult(VerifyResult Checks, Problem? Refusal, KeyValuePair<string, string> Note);

@@ -20,21 +20,14 @@ public sealed class UpgradeCheck(StageContext context)
 
     /// <summary>The version alone: needs no cluster, so it is also asked of an embedded AWS that does not run.</summary>
     /// <exception cref="StageException">It has a known problem.</exception>
-    public void RequireVersion() => context.Settings.KnownVersions.Require([], Wanted, context.Settings.AllowVersions);
-
-    /// <summary>The step from what runs now, before anything is built, pushed or rolled.</summary>
-    /// <returns>The step, for the stage's outcome.</returns>
-    /// <exception cref="StageException">The step is refused.</exception>
-    public async Task<KeyValuePair<string, string>> RequireAsync(CancellationToken cancellation) =>
-        (await ReadStepAsync(cancellation)).Require();
+    public void RequireVersion()
+    {
+        if (new VersionStep(context.Settings, []).FindRefusal() is { } refusal) throw refusal.ToException();
+    }
 
     /// <summary>Before a new major version: all that the cluster holds must start with it. Asked before anything is stopped.</summary>
     /// <param name="use">A preview asks as the user that may only look.</param>
-    /// <returns>What was found, in a sentence; null when the major version stays or has been begun.</returns>
-    /// <exception cref="StageException">Something has to be done first; all of it at once.</exception>
-    public async Task<string?> RequireDataAsync(ProvisionedCluster cluster, ClusterUse use, CancellationToken cancellation) =>
-        (await ReadDataAsync(cluster, use, cancellation))?.Require();
-
+    /// <returns>Null when the major version stays or has been begun.</returns>
     internal async Task<UpgradeData?> ReadDataAsync(ProvisionedCluster cluster, ClusterUse use, CancellationToken cancellation)
     {
         var major = ElasticsearchVersion.Parse(Wanted).Major;
@@ -61,19 +54,30 @@ public sealed class UpgradeCheck(StageContext context)
     public async Task<string> ChecklistAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
         var list = new StringBuilder();
-        await AskAsync(async () => (await RequireAsync(cancellation)).Value);
-        if (cluster is not null) await AskAsync(() => RequireDataAsync(cluster, ClusterUse.Smoke, cancellation));
+        await AskAsync(async () =>
+        {
+            var step = await ReadStepAsync(cancellation);
+            Add(step.FindRefusal(), step.Describe());
+        });
+        await AskAsync(async () =>
+        {
+            var data = cluster is null ? null : await ReadDataAsync(cluster, ClusterUse.Smoke, cancellation);
+            if (data is not null) Add(data.FindRefusal(), data.Describe());
+        });
         return list.ToString();
 
-        async Task AskAsync(Func<Task<string?>> question)
+        void Add(Problem? refusal, string answer) =>
+            list.AppendLine(refusal is null ? $"[OK] version check: {answer}" : $"[NG] {refusal.ToException()}");
+
+        async Task AskAsync(Func<Task> question)
         {
             try
             {
-                if (await question() is { } answer) list.AppendLine($"[OK] version check: {answer}");
+                await question();
             }
-            catch (StageException refused)
+            catch (StageException unanswered)
             {
-                list.AppendLine($"[NG] {refused}");
+                list.AppendLine($"[NG] {unanswered}");
             }
         }
     }

@@ -22,8 +22,12 @@ internal static class VerificationExtensions
 
             var caller = await VerifyReader.ReadCallerAsync(context.Aws, context.Settings, cancellation);
             var skipped = RollPolicies.For(context.Settings).SkipRules;
-            account.Fact = Preflight.Require(caller, Preflight.BeforeTheFirstChange, skipped, progress);
-            return account.Fact.Value;
+            var result = Preflight.Run(caller, Preflight.BeforeTheFirstChange, skipped);
+            result.Checks.ReportTo(progress);
+            if (result.Refusal is { } refusal) throw refusal.ToException();
+
+            account.Fact = result.Note;
+            return result.Note;
         }
 
         /// <summary>

@@ -19,8 +19,7 @@ public sealed record VerifiedCheck(string Name, string Group, Verdict Verdict, s
 
 public sealed record VerifyResult(DateTimeOffset At, TimeSpan Took, IReadOnlyList<VerifiedCheck> Checks)
 {
-    public static VerifyResult Of(
-        VerifyFacts facts, IEnumerable<VerifyCheck> checks, IProgress<StageProgress> progress, DateTimeOffset at, TimeSpan took)
+    public static VerifyResult Of(VerifyFacts facts, IEnumerable<VerifyCheck> checks, DateTimeOffset at, TimeSpan took)
     {
         var made = new List<VerifiedCheck>();
         foreach (var check in checks)
@@ -28,23 +27,27 @@ public sealed record VerifyResult(DateTimeOffset At, TimeSpan Took, IReadOnlyLis
             var finding = check.Judge(facts);
             var remedy = finding.Verdict == Verdict.Fail ? check.Remedy : "";
             made.Add(new(check.Name, check.Group, finding.Verdict, finding.Evidence, remedy));
-            progress.Report(new(check.Name, made[^1].Mark, null, finding.Evidence));
         }
         return new(at, took, made);
+    }
+
+    public void ReportTo(IProgress<StageProgress> progress)
+    {
+        foreach (var check in Checks) progress.Report(new(check.Name, check.Mark, null, check.Evidence));
     }
 
     public IEnumerable<string> Names(Verdict verdict) => Checks.Where(check => check.Verdict == verdict).Select(check => check.Name);
 
     /// <param name="headline">Before the failed checks.</param>
     /// <param name="otherwise">Another way out than each check's remedy.</param>
-    /// <exception cref="StageException">A check failed. The message has all, each with its remedy; this is the evidence.</exception>
-    public void Require(string headline, Func<IEnumerable<string>, string>? otherwise = null)
+    /// <returns>All failed checks, each with its remedy, and this result as the evidence. Null if none failed.</returns>
+    public StageException? Refusal(string headline, Func<IEnumerable<string>, string>? otherwise = null)
     {
         var failed = Checks.Where(check => check.Verdict == Verdict.Fail).ToList();
-        if (failed.Count == 0) return;
+        if (failed.Count == 0) return null;
         var ways = failed.Select(check => $"{check.Name}: {check.Remedy}");
         if (otherwise is not null) ways = ways.Append(otherwise(failed.Select(check => check.Name)));
-        throw new StageException(
+        return new(
             $"{headline}: {string.Join(Environment.NewLine, failed.Select(check => $"{check.Name}: {check.Evidence}"))}",
             string.Join(Environment.NewLine, ways))
         {

@@ -44,7 +44,8 @@ internal sealed record VerifyCommand : Command
         facts = facts with { ForeignRules = await reader.ForeignRulesAsync(stack.Graph, run.Cancellation) };
         facts = facts with { AnonymousAccess = await AnonymousAccess.ReadAsync(cluster, client, run.Cancellation) };
 
-        var result = VerifyResult.Of(facts, VerifyChecks.All, run.Progress, started, context.Clock.Now - started);
+        var result = VerifyResult.Of(facts, VerifyChecks.All, started, context.Clock.Now - started);
+        result.ReportTo(run.Progress);
         var outcome = await cluster.Spot.WarnAsync(Evaluate(result), run.Cancellation);
         if (client is not null)
         {
@@ -69,7 +70,9 @@ internal sealed record VerifyCommand : Command
 
     private StageOutcome Evaluate(VerifyResult result)
     {
-        result.Require($"{result.Names(Verdict.Fail).Count()} of {result.Checks.Count} conditions are not met");
+        var headline = $"{result.Names(Verdict.Fail).Count()} of {result.Checks.Count} conditions are not met";
+        if (result.Refusal(headline) is { } refusal) throw refusal;
+
 
         var passed = result.Names(Verdict.Pass).Count();
         if (passed == 0)

@@ -157,15 +157,10 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
 
     private Reading<string> Upgrade(IReadOnlyList<string> running)
     {
-        try
-        {
-            settings.KnownVersions.Require(running, settings.ElasticsearchVersion, settings.AllowVersions);
-            return $"{(running.Count == 0 ? "no running version" : string.Join(" and ", running))} → {settings.ElasticsearchVersion}";
-        }
-        catch (StageException refused)
-        {
-            return new Failed(refused.Message);
-        }
+        var refusal = settings.KnownVersions.Refusal(running, settings.ElasticsearchVersion, settings.AllowVersions);
+        if (refusal is not null) return new Failed(refusal.What);
+
+        return $"{(running.Count == 0 ? "no running version" : string.Join(" and ", running))} → {settings.ElasticsearchVersion}";
     }
 
     /// <summary>Slot → the revision its service wants.</summary>

@@ -9,26 +9,24 @@ internal sealed record VersionStep(QuorumSettings Settings, IReadOnlyList<string
 {
     private string TargetVersion => Settings.ElasticsearchVersion;
 
-    /// <returns>A description of the version change, for the stage's outcome.</returns>
-    /// <exception cref="StageException">The version change is refused.</exception>
-    public KeyValuePair<string, string> Require()
-    {
-        var allowed = Settings.KnownVersions.Require(RunningVersions, TargetVersion, Settings.AllowVersions);
-        if (AreOfKeptVolumes) RequireASnapshotToBePossible();
+    public Problem? FindRefusal() =>
+        Settings.KnownVersions.Refusal(RunningVersions, TargetVersion, Settings.AllowVersions) ?? MissingSnapshot();
 
+    /// <summary>Describes a version change that is not refused.</summary>
+    public string Describe()
+    {
+        var running = RunningVersions.Count == 0 ? "no running version" : string.Join(" and ", RunningVersions);
+        var allowed = Settings.KnownVersions.ProblemNames(RunningVersions, TargetVersion);
         var allowedSuffix = allowed.Count == 0 ? "" : $", explicitly allowed: {string.Join(", ", allowed)}";
-        return new(
-            "upgrade",
-            $"{(RunningVersions.Count == 0 ? "no running version" : string.Join(" and ", RunningVersions))} → "
-                + $"{TargetVersion}{allowedSuffix}");
+        return $"{running} → {TargetVersion}{allowedSuffix}";
     }
 
-    private void RequireASnapshotToBePossible()
+    private Problem? MissingSnapshot()
     {
         var isSkipped = Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade);
-        if (isSkipped || RunningVersions is not [var keptVersion] || keptVersion == TargetVersion) return;
+        if (!AreOfKeptVolumes || isSkipped || RunningVersions is not [var keptVersion] || keptVersion == TargetVersion) return null;
 
-        throw new StageException(
+        return new(
             $"The upgrade was refused. The volumes that Destroy kept have the data of Elasticsearch {keptVersion}. "
                 + $"Version {TargetVersion} would upgrade that data, "
                 + "and no snapshot can be taken first because no node is running.",

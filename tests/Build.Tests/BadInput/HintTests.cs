@@ -43,7 +43,7 @@ public sealed class HintTests
     [InlineData("Application --name shop", "Application --application-name shop")]
     public void Guess_ThatIsReasonable_IsRefusedWithTheProbableCommand(string typed, string meant)
     {
-        Assert.Equal($"./build.sh {meant}", RefusalOf(typed).WayOut);
+        Assert.Equal($"./build.sh {meant}", RefusalOf(typed).Remedy.ToString());
         Assert.Empty(TestInput.Read(meant).Problems);
     }
 
@@ -60,7 +60,7 @@ public sealed class HintTests
     [InlineData("Status --profile prod+stagin")]
     [InlineData("staging")]
     public void Guess_ThatIsUnclearOrDestructive_GetsNoCommand(string typed) =>
-        Assert.StartsWith("correct the input", RefusalOf(typed).WayOut);
+        Assert.StartsWith("correct the input", RefusalOf(typed).Remedy.ToString());
 
     [Theory]
     [InlineData("""Curl /books/_doc/1 -X PUT -d {"a":"hunter2"}""")]

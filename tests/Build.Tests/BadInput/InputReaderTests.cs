@@ -1,6 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Settings;
+using Quorum.Smoke;
 
 namespace Build.Tests.BadInput;
 
@@ -188,7 +189,7 @@ public sealed class InputReaderTests
     {
         using var root = new TemporaryFolder();
         root.Write("earlier.json", text);
-        Func<string, string, object?> read = target == "Plan" ? EarlierResult.OfPlan : EarlierResult.OfSmoke;
+        Func<string, string, object?> read = target == "Plan" ? EarlierResult.OfPlan : SmokeCommand.ReadResult;
         Assert.StartsWith(
             $"Since = earlier.json: this file is not a result of {target}",
             Assert.Throws<InputException>(() => read(root.Path, "earlier.json")).Message);

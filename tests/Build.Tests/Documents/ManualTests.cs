@@ -79,42 +79,6 @@ public sealed class ManualTests
         TestInput.Build.Targets,
         target => Assert.Matches($@"\b{target}\b", QuorumManual.Show(target.ToLowerInvariant(), Width)));
 
-    /// <summary>The pages of every release up to 1.4.0.</summary>
-    private const string ReleasedPages = """
-        access alarms api-keys applications architecture backups benchmarks bigger-disk change-a-mapping changelog class-b-failure
-        clients cluster-folder company-account concepts connect-an-application containers contents disable-a-user disk-full
-        embedded-aws expired-certificate expiry failed-upgrade first-year from-a-fork from-opensearch getting-to-aws hand-over heap
-        history https-certificate image infrastructure input instance-type keystore kibana kibana-address log-shippers lost-state
-        metrics move-in mutation mutation-results node-groups parameters patch permissions plan plugin price profile prove-it
-        quorum-lost real-node-results records red refresh-staging region-lost rehearsal rehearsal-checks replicas reshape
-        reshaping-checks reshaping-rules restart restore restore-an-index rights role-limits roll-comparison rollout rules runbooks
-        runner-died search-template second-cluster secret-storage secrets security settings-per-profile sizes slot-lost
-        slot-will-not-start slow-dashboards slow-queries snapshots speed ssm-access stack status-json stuck-roll switch-off synonyms
-        tags targets tear-down testing threats upgrading warm-tier what-ends what-has-run when-a-run-fails workflows wrong-deploy
-        your-repository zone-lost
-        """;
-
-    [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
-    public void Page_ByAReleasedName_IsStillShown() => Assert.All(
-        ReleasedPages.Split((char[])[' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
-        name => Assert.All([QuorumManual, TeamManual], manual => Assert.Contains("\n═", manual.Show(name, Width))));
-
-    [Theory]
-    [InlineData("class-b-failure", "A version change failed")]
-    [InlineData("docs/applications.md", "Give somebody read access")]
-    [InlineData("what-ends", "What expires, and how it is renewed")]
-    [InlineData("rights", "IAM permissions of each role")]
-    [InlineData("first-year", "Add capacity")]
-    [InlineData("mutation-results", "planted bugs")]
-    [InlineData("rehearsal-checks", "shard-lost")]
-    [InlineData("reshaping-checks", "emptied-first")]
-    [InlineData("roll-comparison", "Plain ECS")]
-    [InlineData("speed", "Benchmarks")]
-    [InlineData("upgrading", "./build.sh Docs from-a-fork")]
-    public void Page_MergedOrRenamed_LeadsToItsText(string name, string text) =>
-        Assert.Contains(text, TeamManual.Show(name, Width).Replace('\n', ' '));
-
     [Fact]
     public void List_OfATeam_HasItsSectionsInReadingOrder() => Assert.Equal(
         ["getting-started:", "tasks:", "guides:", "runbooks:", "reference:"],
@@ -144,7 +108,7 @@ public sealed class ManualTests
     [InlineData("disk", "./build.sh Docs disk-full")]
     [InlineData("../SECURITY.txt", "all pages: ./build.sh Docs")]
     public void Page_Unknown_GetsTheNearest(string name, string expectedAdvice) =>
-        Assert.Equal(expectedAdvice, Assert.Throws<StageException>(() => QuorumManual.Show(name, Width)).WayOut.Split('\n')[0]);
+        Assert.Equal(expectedAdvice, Assert.Throws<StageException>(() => QuorumManual.Show(name, Width)).Remedy.ToString().Split('\n')[0]);
 
     [Fact]
     public void Pages_OnANarrowTerminal_KeepEveryWordAndCommand()
@@ -170,10 +134,6 @@ public sealed class ManualTests
         "| a | b |\n| - | - |\n| one | too long for columns of this width |", "a: one\n  b: too long for columns of\n    this width\n")]
     public void Markdown_In30Columns_IsLaidOut(string text, string renderedText) =>
         Assert.Equal(renderedText, new Manual([new("docs/a.md", text), new("docs/sub/b.md", "# B")]).Show("a", 30));
-
-    [Fact]
-    public void NextCommand_ForAPage_GetsNoProfile() =>
-        Assert.Equal("./build.sh Docs red", NextCommand.For("./build.sh Docs red", "prod", []));
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]

@@ -15,6 +15,47 @@ public sealed partial class PrintedCommandTests
     ];
 
     [Theory]
+    [InlineData("Deploy --profile staging", "Status", "Status --profile staging")]
+    [InlineData("Deploy --profile staging", "Deploy --confirm x --profile prod", "Deploy --confirm x --profile prod")]
+    [InlineData("Deploy --profile staging", "Docs", "Docs")]
+    [InlineData("Deploy --cluster-name b --volume-size 200", "Rollback --ecs-alone", "Rollback --cluster-name b --ecs-alone")]
+    [InlineData("-VolumeSize 200 Verify --skip-rules image", "ProvisionInfra", "ProvisionInfra --volume-size 200")]
+    [InlineData("--infra-options a=1;b=2 c=3 Deploy", "Status", "Status --infra-options 'a=1;b=2;c=3'")]
+    [InlineData("Curl --cluster-name opt books/_search", "Status", "Status --cluster-name opt")]
+    [InlineData("Deploy --base-image a", "PinBaseImage --base-image b", "PinBaseImage --base-image b")]
+    [InlineData("Deploy --local-port 4650", "Deploy --profile second", "Deploy --profile second")]
+    [InlineData("Rollback --skip-rules capacity", "(again) --skip-rules same-node", "Rollback --skip-rules capacity+same-node")]
+    [InlineData("Deploy --allow es-a2-data", "(again) --allow es-b2-data", "Deploy --allow es-a2-data+es-b2-data")]
+    public void Advice_AfterARunWithOptions_KeepsThoseThatItNeeds(string typed, string suggested, string expected)
+    {
+        var parts = suggested.Split(" --");
+        var options = parts.Skip(1).Select(option => option.Split(' '));
+        var advice = options.Aggregate(Advice.To(parts[0]), (sum, words) => sum.With($"--{words[0]}", words.ElementAtOrDefault(1)));
+
+        Assert.Equal($"./build.sh {expected}", Invocations.Of(TestInput.Read(typed)).Format(advice));
+    }
+
+    [Fact]
+    public void Advice_AfterBadInput_HasTheValuesThatDo()
+    {
+        Invocation.Current = Invocations.Of(TestInput.Read("Deploy --volume-size 5 --forget"));
+
+        var refused = new InputException(
+            [new("VolumeSize", "5", "at least 10") { Instead = "10" }, new("ZoneCount", "2", "3") { Instead = "3" }]);
+
+        Assert.Equal("./build.sh Deploy --volume-size 10 --forget --zone-count 3", refused.Remedy.ToString());
+    }
+
+    [Fact]
+    public void Settings_OnTheCommandLine_AreKeptWhenTheyShapeTheCluster()
+    {
+        var run = Invocations.Of(TestInput.Read("Deploy --volume-size 200 --cluster-name b --skip-rules green"));
+
+        Assert.Equal([("--volume-size", "200")], run.ConfigurationOptions(Advice.Deploy).Select(option => (option.Name, option.Value)));
+        Assert.Empty(run.ConfigurationOptions(Advice.Snapshot));
+    }
+
+    [Theory]
     [InlineData("Deploy --kibana", "--kibana")]
     [InlineData("--kibana Deploy", "--kibana")]
     [InlineData("Deploy --kibana --write-proof off", "--kibana --write-proof false")]
@@ -128,7 +169,7 @@ public sealed partial class PrintedCommandTests
         @"\bAdvice\.(?<name>\w+)(\((?<arguments>([^()]|\([^()]*\))*)\))?(\s*\.With\((?<with>([^()]|\(([^()]|\(([^()]|\(\))*\))*\))*)\))*")]
     private static partial Regex AdviceExpression();
 
-    [GeneratedRegex(@"\./build\.sh (?!Docs)[A-Z]|SameCommand")]
+    [GeneratedRegex(@"\./build\.sh (?!Docs)[A-Z]")]
     private static partial Regex HardCodedCommand();
 
     [GeneratedRegex(@"(ShellCommand\.Of\(|posix:|powerShell:|cmd:)\s*\$?"".*")]

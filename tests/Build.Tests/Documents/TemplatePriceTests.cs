@@ -6,6 +6,7 @@ using Quorum.Infra;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 using Quorum.Settings;
+using Quorum.Stack.Costs;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Documents;
@@ -39,7 +40,7 @@ public sealed class TemplatePriceTests
         var total = expected.Sum(item => item.Count * item.Each);
 
         Assert.Equal(expected, BilledItems.Of(graph).Select(item => (item.Name, item.Count, item.UnitPrice(Prices.BuiltIn)!.Value)));
-        Assert.StartsWith($"A month costs {total:N0} USD in us-east-1:", BilledItems.Render(graph));
+        Assert.StartsWith($"A month costs {total:N0} USD in us-east-1:", Bill.Render(graph, Prices.BuiltIn));
         var readmePrice = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?costs\s([\d,]+)\sUSD").Groups[1].Value;
         Assert.Equal(total.ToString("N0", CultureInfo.InvariantCulture), readmePrice);
     }

@@ -25,7 +25,7 @@ public sealed class OldClusterTests
 
         var refused = await Assert.ThrowsAsync<MoveRefusedException>(() => old.ReadAsync(request, CancellationToken.None));
 
-        Assert.Matches("from-opensearch", refused.WayOut);
+        Assert.Matches("from-opensearch", refused.Remedy.ToString());
         Assert.Equal([$"GET {header}"], requests);
         Assert.True(SecretVariables.IsSecret(variable));
     }

@@ -14,7 +14,7 @@ public sealed class FirstVersionTests
         var faultFreeVersions = from minor in Enumerable.Range(0, 100)
                                 from patch in Enumerable.Range(0, 100)
                                 let version = new ElasticsearchVersion(9, minor, patch)
-                                where known.Lists(version) && Record.Exception(() => known.Require([], $"{version}")) is null
+                                where known.Lists(version) && known.Refusal([], $"{version}") is null
                                 select version;
         var newest = faultFreeVersions.Max();
 

@@ -18,9 +18,7 @@ public sealed class NameClashTests
         var interfaceTargets = interfaces.SelectMany(type => BuildMembers.ShapeOf(type).Targets);
         var addedNames = await AddedNamesAsync();
 
-        // Shipper was already released in an interface, so OwnTargets has a workaround for it. Declare all other new targets in the class
-        // QuorumBuild.
-        Assert.Equal([nameof(IApplications.Shipper)], interfaceTargets.Intersect(addedNames.Targets));
+        Assert.Empty(interfaceTargets.Intersect(addedNames.Targets));
     }
 
     [Theory]
@@ -41,25 +39,23 @@ public sealed class NameClashTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Target_InATeamsInterface_IsNeverReplacedInSilence()
     {
-        var component = $"interface IOurs : INukeBuild {{ {OwnTarget("Shipper")} {OwnTarget("Export")} }} partial class Build : IOurs;";
+        var component = $"interface IOurs : INukeBuild {{ {OwnTarget("Export")} }} partial class Build : IOurs;";
         const string advisedCode = "new Target Export => _ => _.Inherit<IOurs>(own => own.Export);";
 
         var refused = await RunAsync(component, "Export");
-        var fixedRun = await RunAsync($"{component} partial class Build {{ public {advisedCode} }}", "Shipper", "Export");
+        var fixedRun = await RunAsync($"{component} partial class Build {{ public {advisedCode} }}", "Export");
 
         Assert.NotEqual(0, refused.ExitCode);
         Assert.Contains(advisedCode, refused.All);
-        AssertPrinted(fixedRun, ["our own Shipper", "our own Export"]);
+        AssertPrinted(fixedRun, ["our own Export"]);
     }
 
-    [Theory]
+    [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
-    [InlineData("Target Tell => _ => _.TriggeredBy<IApplications>(all => all.Shipper)")]
-    [InlineData("public Target Shipper => _ => _.Inherit<IApplications>(all => all.Shipper)")]
-    [InlineData("Target IApplications.Shipper => _ => _.Inherit<IApplications>(all => all.Shipper)")]
-    public async Task Shipper_ThatATeamBuildsOn_IsStillQuorums(string target)
+    public async Task Shipper_ThatATeamBuildsOn_IsStillQuorums()
     {
-        var code = $$"""partial class Build : IApplications { {{target}}.Executes(() => Console.WriteLine("ours too")); }""";
+        const string code =
+            """partial class Build { Target Tell => _ => _.TriggeredBy(Shipper).Executes(() => Console.WriteLine("ours too")); }""";
 
         var run = await RunAsync(code, "Deploy", "Shipper", "--shipper-name", "beats", "--shipper-indices", "logs-*");
 

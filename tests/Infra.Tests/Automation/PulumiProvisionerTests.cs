@@ -53,7 +53,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         pulumi.Answer("select", FakePulumi.Fail(255, "error: PULUMI_ACCESS_TOKEN must be set for login"));
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
         Assert.Contains("stateBackend", error.Message, StringComparison.Ordinal);
-        Assert.Contains("the secret PULUMI_ACCESS_TOKEN", error.WayOut, StringComparison.Ordinal);
+        Assert.Contains("the secret PULUMI_ACCESS_TOKEN", error.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         pulumi.Answer("preview", steps + pulumi.Until("state", FakePulumi.Log(refusal) + FakePulumi.Fail(1)));
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
         Assert.Contains("es-a1-data: the slot's data would be lost", error.Message, StringComparison.Ordinal);
-        Assert.Contains("--allow es-a1-data", error.WayOut, StringComparison.Ordinal);
+        Assert.Contains("--allow es-a1-data", error.Remedy.ToString(), StringComparison.Ordinal);
         Assert.False(pulumi.Called("up"));
         Assert.Equal(StageResult.Changed, (await RunAsync("allow=es-a1-data")).Outcome.Result);
         Assert.True(pulumi.Called($"state unprotect {urn}") && pulumi.Called("up"));
@@ -133,7 +133,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         pulumi.Answer("preview", Locked("somebody@elsewhere (pid 1)"));
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
         Assert.Contains("somebody@elsewhere (pid 1)", error.Message, StringComparison.Ordinal);
-        Assert.Contains("pulumi cancel --stack prod", error.WayOut, StringComparison.Ordinal);
+        Assert.Contains("pulumi cancel --stack prod", error.Remedy.ToString(), StringComparison.Ordinal);
         Assert.False(pulumi.Called("cancel"));
     }
 
@@ -189,7 +189,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync("stateBackend=s3://state secretsProvider=awskms://alias/x"));
         Assert.False(pulumi.Called("cancel"));
         Assert.Contains("Ann Lee@ann.corp.example (pid 1)", error.Message, StringComparison.Ordinal);
-        Assert.Contains("PULUMI_BACKEND_URL=s3://state pulumi cancel", error.WayOut, StringComparison.Ordinal);
+        Assert.Contains("PULUMI_BACKEND_URL=s3://state pulumi cancel", error.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -264,7 +264,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         Environment.SetEnvironmentVariable(name, null);
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync("stateBackend=s3://state"));
         Environment.SetEnvironmentVariable(name, before);
-        Assert.Matches($"(?s)set \"secretsProvider\": .*workflows pass no passphrase.*{name}", error.WayOut);
+        Assert.Matches($"(?s)set \"secretsProvider\": .*workflows pass no passphrase.*{name}", error.Remedy.ToString());
     }
 
     [Theory]
@@ -276,7 +276,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
 
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
 
-        Assert.Contains(remedy, error.WayOut, StringComparison.Ordinal);
+        Assert.Contains(remedy, error.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -61,11 +61,24 @@ public abstract class PulumiTest : IDisposable
         Kms = () => StubbedSdk.Kms(Handler()),
     };
 
-    private protected Task<StageOutcome> DestroyAsync(params string[] dataToDelete) =>
-        new DestroyStage { Clients = Clients }.RunAsync(Settings, dataToDelete, Progress, default);
+    private protected Task<StageOutcome> DestroyAsync(params string[] dataToDelete) => DestroyAsync(Settings, dataToDelete);
 
-    private protected Task<IReadOnlyList<InfraChange>> PreviewAsync(string? options = null) =>
-        Stage.PreviewAsync(Settings.WithInfraOptions(options), Progress, default);
+    /// <summary>Runs the stack's part of <c>Destroy</c>. The fake account has no nodes to stop.</summary>
+    private protected async Task<StageOutcome> DestroyAsync(QuorumSettings settings, params string[] dataToDelete)
+    {
+        var access = new StackAccess(SystemClock.Instance, Handler: null, Clients);
+        using var stack = await ClusterStack.OpenAsync(access, settings, canWrite: true, Progress, default);
+        await stack.RepairAsync(default);
+
+        var teardown = new Teardown(stack, dataToDelete, Progress);
+        if (teardown.NoStackOutcome is { } noStackOutcome) return noStackOutcome;
+
+        var plan = await teardown.PlanAsync(default);
+        return await teardown.RunAsync(plan, stopCluster: () => Task.CompletedTask, beforeDeletion: () => Task.CompletedTask, default);
+    }
+
+    private protected async Task<IReadOnlyList<InfraChange>> PreviewAsync(string? options = null) =>
+        (await Stage.PlanAsync(Settings.WithInfraOptions(options), Progress, default)).Changes;
 
     private protected Task<ProvisionResult> RunAsync(string? options = null) => RunAsync(Settings.WithInfraOptions(options));
 

@@ -52,7 +52,7 @@ public sealed class RecordedResponseTests : PulumiTest
         pulumi.Answer(command, longOutput + FakePulumi.Replay(recording));
         var error = await Assert.ThrowsAsync<StackException>(() => command == "up" ? RunAsync() : DestroyAsync());
         Assert.Matches($"^Pulumi could not {expectedText}$", error.Message);
-        Assert.Contains("\n299\n300\n", File.ReadAllText(Path.Combine(pulumi.Root, error.WayOut.Split(' ')[^1])));
+        Assert.Contains("\n299\n300\n", File.ReadAllText(Path.Combine(pulumi.Root, error.Remedy.ToString().Split(' ')[^1])));
     }
 
     [Fact]
@@ -259,7 +259,7 @@ public sealed class RecordedResponseTests : PulumiTest
         var error =
             await Assert.ThrowsAsync<StageException>(() => new DuplicateVolumes(ec2, Settings, default).CheckAsync(StateOf(9).Graph));
 
-        Assert.Contains($"if es-a1 runs on vol-2, take an EBS snapshot of {own.VolumeId}", error.WayOut);
+        Assert.Contains($"if es-a1 runs on vol-2, take an EBS snapshot of {own.VolumeId}", error.Remedy.ToString());
     }
 
     [Fact]
@@ -271,7 +271,7 @@ public sealed class RecordedResponseTests : PulumiTest
 
         var refusal = await new DuplicateVolumes(ec2, Settings, default).RefusalAsync(["es-a1"]);
 
-        Assert.StartsWith("first check which volume has the slot's latest data", refusal!.WayOut);
+        Assert.StartsWith("first check which volume has the slot's latest data", refusal!.Remedy.ToString());
     }
 
     [Fact]
@@ -310,7 +310,8 @@ public sealed class RecordedResponseTests : PulumiTest
         Assert.Contains($"es-a1-data (aws:ebs/volume:Volume): the stack has {own}, and the account also has vol-2", error.Message);
         Assert.Empty(await DecideAsync(new([own])));
         Assert.Contains(
-            "--allow forget-es-a1-data", (await Assert.ThrowsAsync<StageException>(() => DecideAsync(LookupResult.Unknown))).WayOut);
+            "--allow forget-es-a1-data",
+            (await Assert.ThrowsAsync<StageException>(() => DecideAsync(LookupResult.Unknown))).Remedy.ToString());
         Assert.Empty(await DecideAsync(LookupResult.Unknown, "forget-es-a1-data"));
 
         Task<List<GraphResource>> DecideAsync(LookupResult found, params string[] allowed) =>

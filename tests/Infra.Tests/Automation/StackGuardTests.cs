@@ -21,8 +21,7 @@ public sealed class StackGuardTests : PulumiTest
             StubStackExport(scenario);
             var output = await RefusalAsync(CreateStage("nothing"), other.WithInfraOptions("allow=ecs-cluster"));
             Assert.Contains($"{Cluster} (account {Account}, {Region}), not to {cluster} (account {account}, {region})", output);
-            await Assert.ThrowsAsync<WrongStackException>(() =>
-                new DestroyStage { Clients = Clients }.RunAsync(other, [], Progress, default));
+            await Assert.ThrowsAsync<WrongStackException>(() => DestroyAsync(other));
         }
     }
 
@@ -81,7 +80,7 @@ public sealed class StackGuardTests : PulumiTest
     private async Task<string> RefusalAsync(ProvisionStage stage, QuorumSettings settings)
     {
         await Assert.ThrowsAsync<WrongStackException>(() => stage.RunAsync(settings, Progress, default));
-        await Assert.ThrowsAsync<WrongStackException>(() => stage.PreviewAsync(settings, Progress, default));
+        await Assert.ThrowsAsync<WrongStackException>(() => stage.PlanAsync(settings, Progress, default));
         await Assert.ThrowsAsync<WrongStackException>(() => stage.FindOutputsAsync(settings, default));
         var refusal = await Assert.ThrowsAsync<WrongStackException>(() => stage.ReadOutputsAsync(settings, default));
         Assert.All(pulumi.Calls, call => Assert.Matches("^(version|stack select|stack export)", call));

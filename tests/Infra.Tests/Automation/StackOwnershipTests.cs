@@ -60,19 +60,6 @@ public sealed class StackOwnershipTests
     }
 
     [Theory]
-    [InlineData(1, "dead", true)]
-    [InlineData(1, "alive", false)]
-    [InlineData(2, "dead", false)]
-    [InlineData(0, "", false)]
-    public void Locks_InTheBackendsMessage_AreStaleOnlyWhenEachIsOfOurOwnDeadProcess(int count, string holderKind, bool areStale)
-    {
-        var own = StackLock.OfThisProcess(since: null);
-        var holder = holderKind == "" ? "" : $"created by {own with { Pid = holderKind == "dead" ? UnusedPid : own.Pid }}";
-
-        Assert.Equal(areStale, StackLock.AreAllOwnAndStale($"the stack is currently locked by {count} lock(s). {holder}"));
-    }
-
-    [Theory]
     [InlineData("s3://state", "staging", "s3://state", false)]
     [InlineData("", "staging", "", false)]
     [InlineData("", "prod", "s3://state", true)]

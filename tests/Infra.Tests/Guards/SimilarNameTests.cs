@@ -55,7 +55,7 @@ public sealed class SimilarNameTests
 
     [Fact]
     public void Volume_AllowedByAPartOfItsName_StaysProtected() =>
-        Assert.Empty(DriftGuard.Named([Deletion(AwsTypes.Volume, "es-a1-data")], ["es-a1", "es-a1-data-2"]));
+        Assert.Single(DriftGuard.Check([Deletion(AwsTypes.Volume, "es-a1-data")], ["es-a1", "es-a1-data-2"]));
 
     private static PlannedStep Deletion(string type, string name) => new($"urn::{name}", type, OperationType.Delete);
 }

@@ -52,7 +52,7 @@ public sealed class VolumeAdviceTests
 
         var refusal = await Assert.ThrowsAsync<StageException>(() => volumes.FindVolumesToAdoptAsync(plan, default));
 
-        Assert.Contains($"--snapshot-id {snapshot} ", refusal.WayOut);
+        Assert.Contains($"--snapshot-id {snapshot} ", refusal.Remedy.ToString());
     }
 
     private static Volume VolumeOf(string id, bool isAttached) => new()

@@ -1,5 +1,7 @@
+using Quorum.Clients.Pricing;
 using Quorum.Infra;
 using Quorum.Provisioning.Plan;
+using Quorum.Stack.Costs;
 
 namespace Infra.Tests.Plan;
 
@@ -16,7 +18,7 @@ public sealed class InfraPlanTests
         {
             "tree.approved.txt" => PlanTree.Render(graph),
             "topology.approved.txt" => Topology.Mermaid(graph),
-            _ => BilledItems.Render(graph),
+            _ => Bill.Render(graph, Prices.BuiltIn),
         };
         // APPROVE=<folder> writes the new texts, for the next build to compare with.
         if (Environment.GetEnvironmentVariable("APPROVE") is { Length: > 0 } folder) File.WriteAllText(Path.Combine(folder, file), text);

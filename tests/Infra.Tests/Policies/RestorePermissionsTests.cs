@@ -29,14 +29,14 @@ public sealed class RestorePermissionsTests
     [InlineData("quorum-prod", $"true {Bucket} eu-central-1 https://s3.eu-central-1.amazonaws.com")]
     [InlineData("moved/", "true quorum-local-snapshots-000000000000-us-east-1 moved")]
     public void Source_OnAws_IsReadOnlyInItsOwnRegion(string from, string settings) =>
-        Assert.Equal(settings, string.Join(' ', new RestoreSource(from, SecondCluster).Repository.Settings.Values));
+        Assert.Equal(settings, string.Join(' ', new RestoreSource(from, SecondCluster, "--restore-from").Repository.Settings.Values));
 
     [Theory]
     [InlineData("my-backups/prod/", "true my-backups prod")]
     [InlineData("s3://my-backups/prod/ES/7@eu-west-1", "true my-backups prod/ES/7 eu-west-1 https://s3.eu-west-1.amazonaws.com")]
     public void Source_InAnyBucket_HasItsFolderAndRegion(string from, string settings)
     {
-        var source = new RestoreSource(RestoreRequest.Read(from: from).From!, MoveSettings);
+        var source = new RestoreSource(RestoreRequest.Read(from: from).From!, MoveSettings, "--restore-from");
 
         Assert.Equal(settings, string.Join(' ', source.Repository.Settings.Values));
     }
@@ -44,13 +44,13 @@ public sealed class RestorePermissionsTests
     [Fact]
     public void Source_WithoutARegion_GetsTheRegionThatS3Reports()
     {
-        var withoutRegion = new RestoreSource("my-backups/prod/", MoveSettings);
-        var withRegion = new RestoreSource("my-backups/prod/@eu-west-1", MoveSettings);
+        var withoutRegion = new RestoreSource("my-backups/prod/", MoveSettings, "--restore-from");
+        var withRegion = new RestoreSource("my-backups/prod/@eu-west-1", MoveSettings, "--restore-from");
 
         Assert.Equal("my-backups", withoutRegion.BucketWithoutRegion);
         Assert.Equal(withRegion.Repository.Settings, withoutRegion.WithRegion("eu-west-1").Repository.Settings);
-        Assert.Null(new RestoreSource("quorum-prod", SecondCluster).BucketWithoutRegion);
-        Assert.Null(new RestoreSource("moved/", SecondCluster).BucketWithoutRegion);
+        Assert.Null(new RestoreSource("quorum-prod", SecondCluster, "--restore-from").BucketWithoutRegion);
+        Assert.Null(new RestoreSource("moved/", SecondCluster, "--restore-from").BucketWithoutRegion);
     }
 
     [Fact]
@@ -62,7 +62,9 @@ public sealed class RestorePermissionsTests
         var readable = locations.Where(location => policies.Allows("task", "s3:GetObject", $"arn:aws:s3:::{location}/index-0")).ToList();
 
         Assert.Equal(["my-backups/prod", "my-backups/prod/a/b"], readable);
-        Assert.Equal(readable, locations.Where(location => Record.Exception(() => new RestoreSource(location, MoveSettings)) is null));
+        Assert.Equal(
+            readable,
+            locations.Where(location => Record.Exception(() => new RestoreSource(location, MoveSettings, "--restore-from")) is null));
         Assert.True(policies.Allows("task", "s3:ListBucket", "arn:aws:s3:::my-backups"));
     }
 
@@ -71,13 +73,16 @@ public sealed class RestorePermissionsTests
     {
         var settings = SecondCluster.WithInfraOptions($"restoreFrom={Bucket},quorum-prod-snapshots-000000000000-eu-west-1");
 
-        var failure = Assert.Throws<StageException>(() => new RestoreSource("quorum-prod", settings));
+        var failure = Assert.Throws<StageException>(() => new RestoreSource("quorum-prod", settings, "--restore-from"));
 
         Assert.Contains("matches several buckets", failure.Message);
-        Assert.DoesNotContain("restoreFrom", failure.WayOut);
+        Assert.DoesNotContain("restoreFrom", failure.Remedy.ToString());
     }
 
     [Fact]
-    public void Source_WithoutPermissions_NamesTheOption() =>
-        Assert.Contains("add \"restoreFrom\": [\"", Assert.Throws<StageException>(() => new RestoreSource("quorum", SecondCluster)).WayOut);
+    public void Source_WithoutPermissions_NamesTheOption()
+    {
+        var refusal = Assert.Throws<StageException>(() => new RestoreSource("quorum", SecondCluster, "--restore-from"));
+        Assert.Contains("add \"restoreFrom\": [\"", refusal.Remedy.ToString());
+    }
 }

@@ -46,7 +46,7 @@ public sealed class GuardTests
         {
             var error = Assert.Throws<StageException>(() => DriftGuard.RequireNothingByHand([Step(type, OperationType.Update)], "prod"));
             Assert.Contains($"Update {type} it", error.Message, StringComparison.Ordinal);
-            Assert.Contains("./build.sh ProvisionInfra --profile prod", error.WayOut, StringComparison.Ordinal);
+            Assert.Contains("./build.sh ProvisionInfra --profile prod", error.Remedy.ToString(), StringComparison.Ordinal);
         });
     }
 
@@ -55,7 +55,8 @@ public sealed class GuardTests
     {
         PlannedStep[] plan = [new("x::key", "aws:kms/key:Key", OperationType.Delete), new("x::r", "route", OperationType.Delete)];
         DriftGuard.Require(plan, ["key"]);
-        Assert.EndsWith(" --allow key", Assert.Throws<StageException>(() => DriftGuard.Require(plan, [])).WayOut, StringComparison.Ordinal);
+        var refusal = Assert.Throws<StageException>(() => DriftGuard.Require(plan, []));
+        Assert.EndsWith(" --allow key", refusal.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -93,17 +94,12 @@ public sealed class GuardTests
     {
         PlannedStep[] plan = [new($"urn:x::{name}", type, OperationType.Delete)];
         Assert.Equal(findings, DriftGuard.Check(plan, []).Count);
-        // Only what is guarded and named loses its protection.
-        Assert.Equal(findings, DriftGuard.Named(plan, [name]).Count());
-        Assert.Empty(DriftGuard.Named(plan, ["another"]));
+        Assert.Empty(DriftGuard.Check(plan, [name]));
+        Assert.Equal(findings, DriftGuard.Check(plan, ["another"]).Count);
     }
 
-    [Theory]
-    [InlineData("me", "here", false, true)]
-    [InlineData("me", "here", true, false)]
-    [InlineData("other", "here", false, false)]
-    [InlineData("me", "there", false, false)]
-    public void StackLock_IsOwnAndStale_OnlyWhenItsProcessRanHereAndIsGone(string user, string host, bool alive, bool breakable)
+    [Fact]
+    public void StackLock_InTheBackendsMessage_IsFound()
     {
         var held = StackLock.FindAll(
             """
@@ -111,7 +107,6 @@ public sealed class GuardTests
               file:///s/.pulumi/locks/organization/quorum/prod/1f.json: created by me@here (pid 4711) at 2026-11-20T10:00:00Z
             """).Single();
         Assert.Equal(new StackLock("me", "here", 4711, new DateTimeOffset(2026, 11, 20, 10, 0, 0, TimeSpan.Zero)), held);
-        Assert.Equal(breakable, held!.IsOwnAndStale(user, host, pid => pid == 4711 && alive));
         Assert.Empty(StackLock.FindAll("[409] Conflict: Another update is currently in progress."));
     }
 
@@ -125,12 +120,13 @@ public sealed class GuardTests
     {
         var error = Record.Exception(() => PulumiCommandCheck.ThrowIfTooOld(version)) as StageException;
         Assert.Equal(does, error is null);
-        if (error is not null) Assert.Contains("pulumi version", error.WayOut, StringComparison.Ordinal);
+        if (error is not null) Assert.Contains("pulumi version", error.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
     public void CommandCheck_NotOnThePath_SaysHowToInstallIt() =>
-        Assert.Contains("docs/install", Assert.Throws<StageException>(() => PulumiCommandCheck.ThrowIfMissing("/nowhere")).WayOut);
+        Assert.Contains(
+            "docs/install", Assert.Throws<StageException>(() => PulumiCommandCheck.ThrowIfMissing("/nowhere")).Remedy.ToString());
 
     [Fact]
     public async Task DestroyPlan_NothingNamed_KeepsVolumesBucketAndKeyWithAllTheyNeed()

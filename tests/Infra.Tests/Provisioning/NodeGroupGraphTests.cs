@@ -1,5 +1,6 @@
 using Amazon.ECS.Model;
 using Infra.Tests.Policies;
+using Quorum.Clients.Pricing;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -7,6 +8,7 @@ using Quorum.Provisioning.Plan;
 using Quorum.Provisioning.Policies;
 using Quorum.Roll;
 using Quorum.Secrets;
+using Quorum.Stack.Costs;
 using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Provisioning;
@@ -22,7 +24,7 @@ public sealed class NodeGroupGraphTests
 
         Assert.Empty(GraphPolicies.Check(graph));
         Assert.Equal("500 6000 500", $"{hot.Number("size")} {hot.Number("iops")} {hot.Number("throughput")}");
-        Assert.Contains("6 × r7g.xlarge", BilledItems.Render(graph));
+        Assert.Contains("6 × r7g.xlarge", Bill.Render(graph, Prices.BuiltIn));
         Assert.Equal(["front", "hot", "ingest-with-longname"], BalancedGroups(graph));
         Assert.All(Outputs(graph).Slots, slot =>
         {

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Quorum.Aws;
+using Quorum.Foundation;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Settings;
@@ -139,7 +140,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
             Platform = "linux/amd64",
             Access = "direct",
             WriteProbe = true,
-        });
+        }, SystemClock.Instance);
     }
 
     public ValueTask DisposeAsync()

@@ -78,7 +78,7 @@ public sealed class SnapshotTests
     {
         await using var cluster = await BooksAsync();
         var client = Client(cluster);
-        var before = await IndexDigest.ReadAsync(client, "books", default);
+        var before = await client.DigestAsync("books");
         var taken = await Snapshots(client).TakeAsync("test", null, Progress, default);
         Assert.Equal((true, 2), (taken.Complete, taken.Shards));
 
@@ -92,7 +92,7 @@ public sealed class SnapshotTests
             """{"indices":"books","rename_pattern":"^(.+)$","rename_replacement":"again-$1"}""");
         Assert.Equal(200, restored.Status);
 
-        Assert.Equal(before, await IndexDigest.ReadAsync(client, "again-books", default));
+        Assert.Equal(before, await client.DigestAsync("again-books"));
         Assert.Equal(49, before.Count);
         await cluster.GreenAsync("es-a1");
         foreach (var node in await cluster.NodeIdsAsync())
@@ -133,7 +133,7 @@ public sealed class SnapshotTests
         await using (var first = await BooksAsync())
         {
             (folder, first.KeepFolder) = (first.Folder, true);
-            before = await IndexDigest.ReadAsync(Client(first), "books", default);
+            before = await Client(first).DigestAsync("books");
             snapshot = (await Snapshots(Client(first)).TakeAsync("test", null, Progress, default)).Snapshot;
         }
 
@@ -178,7 +178,7 @@ public sealed class SnapshotTests
         Assert.Equal(2, tampering.Changed);
         Assert.Contains("49 documents instead of 49", failed.Message, StringComparison.Ordinal);
         Assert.Contains("checksum", failed.Message, StringComparison.Ordinal);
-        Assert.Contains("POST /_snapshot/quorum/_verify_integrity", failed.WayOut, StringComparison.Ordinal);
+        Assert.Contains("POST /_snapshot/quorum/_verify_integrity", failed.Remedy.ToString(), StringComparison.Ordinal);
         Assert.Equal(["books"], (await cluster.GetAsync("es-a1", "_settings")).Json!.AsObject().Select(each => each.Key));
     }
 
@@ -224,8 +224,8 @@ public sealed class SnapshotTests
         var failed = await Assert.ThrowsAsync<StageException>(
             () => new ClusterSnapshots(Client(cluster), bucket, SystemClock.Instance).EnsureAsync(Progress, default));
 
-        Assert.Contains("repository-s3", failed.WayOut, StringComparison.Ordinal);
-        Assert.DoesNotContain("permissions", failed.WayOut, StringComparison.Ordinal);
+        Assert.Contains("repository-s3", failed.Remedy.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("permissions", failed.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     private static ElasticsearchClient Client(SimulatedCluster cluster, HttpMessageHandler? handler = null) =>
@@ -233,8 +233,9 @@ public sealed class SnapshotTests
 
     private static ClusterSnapshots Snapshots(ElasticsearchClient client) => new(client, Goal, SystemClock.Instance);
 
-    private static Task<RestoreComparison.Result> DrillAsync(ElasticsearchClient client, string? index = null) =>
-        new RestoreComparison(client, Snapshots(client), Goal, SystemClock.Instance).RunAsync(index, Progress, default);
+    private static async Task<RestoreComparison.Result> DrillAsync(ElasticsearchClient client, string? index = null) =>
+        (await new RestoreComparison(client, Snapshots(client), Goal, SystemClock.Instance)
+            .RunAllAsync(index, allowsEmptyCluster: false, Progress, default))[0];
 
     /// <summary>An index of 49 documents, and a repository.</summary>
     private static async Task<SimulatedCluster> BooksAsync()

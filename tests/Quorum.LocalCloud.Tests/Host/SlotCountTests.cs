@@ -38,7 +38,7 @@ public sealed class SlotCountTests : IAsyncDisposable
             Assert.Contains($"aws:ebs/volume:Volume {slot}-data", stopped.Message, StringComparison.Ordinal);
 
         Assert.Equal(between, Inventory());
-        var allow = $"allow={stopped.WayOut.Split("--allow ")[1]}";
+        var allow = $"allow={stopped.Remedy.ToString().Split("--allow ")[1]}";
         // One name too few is not enough.
         await Assert.ThrowsAsync<StageException>(() => ProvisionAsync(1, allow[..allow.LastIndexOf('+')]));
 

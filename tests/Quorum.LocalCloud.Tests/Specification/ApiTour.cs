@@ -58,7 +58,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SearchAsync("books", "title", "one", 1, node.Id, default));
         await Call(() => Client.CountAsync("books", default));
         await Call(() => Client.CountInShardsAsync("books", [0], default));
-        await Call(() => Client.AllDocumentsAsync("books", 1, default).ToListAsync().AsTask());
+        await Call(() => Client.ReadDocumentsAsync(new("books"), pages => pages.ToListAsync().AsTask(), default));
         var query = new DocumentQuery("books", DocumentPart.VersionAndSource, [0]);
         var pages = await Call(() => Client.ReadDocumentsAsync(query, all => all.ToListAsync().AsTask(), default));
         await Call(() => Client.DeleteDocumentAsync("books", "2", refresh: true, default));
@@ -143,7 +143,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         var simulation = Json($$$"""{"pipeline":{{{Pipeline}}},"docs":[{"_source":{}}]}""");
         await Call(() => Client.SimulateAsync("/_ingest/pipeline", simulation, default));
         await cluster.MustSendAsync("PUT", "/_data_stream/events");
-        var index = (await Call(() => Client.IlmStepsAsync(default)))![0].Index;
+        var index = (await Call(() => Client.LatestLayoutAsync(null, default)))!.Layout.IlmSteps[0].Index;
         await cluster.MustSendAsync("POST", $"/_ilm/move/{index}", """
             {"current_step":{"phase":"new","action":"complete","name":"complete"},
              "next_step":{"phase":"delete","action":"delete","name":"delete"}}
@@ -176,7 +176,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.RepositoriesAsync(default));
         await Call(() => Client.CreateSnapshotAsync("backup", "first", "books", default, new() { ["why"] = "test" }));
         await WaitForSnapshotsAsync();
-        await Call(() => Client.SnapshotsUnderWayAsync(default));
+        await Call(() => Client.RunningSnapshotsAsync(default));
         await Call(() => Client.RunningSnapshotsAsync(default));
         await Call(() => Client.SnapshotProgressAsync(default));
         await Call(() => Client.SnapshotHeadsAsync("backup", "first", default).ToListAsync().AsTask());
@@ -196,7 +196,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.DeleteIndexAsync("mounted", default));
         await CallRepairApisAsync();
         await Call(() => Client.PutSlmPolicyAsync(new("yearly", "<y-{now/d}>", "0 0 0 1 1 ? 2099", "backup", "30d", 1, 5, null), default));
-        await Call(() => Client.SlmPolicyAsync("yearly", default));
+        await Call(() => Client.SlmPoliciesAsync(default));
         await Call(() => Client.SlmPoliciesAsync(default));
         await Call(() => Client.SlmStatusAsync(default));
         await cluster.MustSendAsync("PUT", "/_slm/policy/yearly/_execute");
@@ -224,20 +224,20 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.MasterAsync(default));
         await Call(() => Client.SettingsAsync(default));
         await Call(() => Client.ExplicitSettingsAsync(default));
-        await Call(() => Client.PendingTasksAsync(default));
+        await Call(() => Client.OldestPendingTaskAsync(default));
         await Call(() => Client.OldestPendingTaskAsync(default));
         await Call(() => Client.WhyAwayAsync(default));
         await Call(() => Client.ClusterOfAsync(Client.Nodes[0], default));
         await Call(() => Client.LocalViewAsync(default));
-        await Call(() => Client.BriefLocalViewAsync(default));
+        await Call(() => Client.BriefLocalViewAsync(needsNames: _ => true, default));
         await Call(() => Client.CoordinationAsync(default));
-        var layout = await Call(() => Client.LayoutAsync(null, default));
+        var (layout, _) = await Call(() => Client.LatestLayoutAsync(null, default));
         await Call(() => Client.LatestLayoutAsync(layout with { StateUuid = "earlier" }, default));
         await Call(() => Client.ShardsAsync(default));
         await Call(() => Client.ShardSizesAsync(default));
         await Call(() => Client.IndexSettingsAsync(default));
         await Call(() => Client.NamesInUseAsync(default));
-        await Call(() => Client.RecoveredBytesAsync(default));
+        await Call(() => Client.RecoveriesAsync(default));
         await Call(() => Client.CriticalDeprecationsAsync(default));
         await Call(() => Client.FeaturesToMigrateAsync(default));
         await Call(() => Client.WhyStuckAsync("books", 0, layout.Copies.Single(IsBooksCopyOnNode).Primary, node.Name, default));
@@ -261,9 +261,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
     {
         await Call(() => Client.BlockWritesAsync("books", default));
         await Call(() => Client.CreateIndexAsync("crowded", 1, 3, default));
-        var settled = await NodeClient.UntilAsync(
-            () => Client.LayoutAsync(null, default),
-            layout => layout.Copies.Count(copy => copy is { Index: "crowded", State: ShardState.Started }) == 3);
+        var (settled, _) = await NodeClient.UntilAsync(
+            () => Client.LatestLayoutAsync(null, default),
+            latest => latest.Layout.Copies.Count(copy => copy is { Index: "crowded", State: ShardState.Started }) == 3);
         var unassigned = settled.Copies.First(copy => copy.State == ShardState.Unassigned);
         await Call(() => Client.DiagnoseAsync(unassigned, default));
         await Call(() => Client.WhyUnassignedAsync(unassigned, default));

@@ -25,7 +25,8 @@ public sealed class RollLockTests : IAsyncLifetime
         Assert.Null(await Store.HolderAsync(Start, default));
         Assert.True(await AcquireAsync(Bob, Start));
         Assert.True(await AcquireAsync(Eve, Later));
-        await Store.ForgetClusterAsync(default);
+        await Store.ForgetRecordsAsync(default);
+        await Store.ReleaseAsync(Eve, default);
         Assert.True(await AcquireAsync(Ann, Later));
         Assert.Equal(6, (await _ssm.GetParameterAsync(new() { Name = LockParameter })).Parameter.Version);
     }

@@ -75,7 +75,7 @@ public sealed class CertificateAuthorityTests
     public void Read_OfWhatWasWritten_SignsOnWithTheSameKey()
     {
         using var ca = CertificateAuthority.Create("q", Now);
-        using var again = CertificateAuthority.Read(ca.ToPem());
+        using var again = CertificateAuthority.Read(ca.ToPem(), "/quorum-ca/<cluster>/current");
         Assert.Equal(ca.CertificatePem, again.CertificatePem);
         Assert.True(Trust.Accepts(ca.CertificatePem, again.Issue("es-a1", ["es-a1"], [], Now).CertificatePem));
         using var other = CertificateAuthority.Create("q", Now);
@@ -93,8 +93,8 @@ public sealed class CertificateAuthorityTests
         var key = other.ToPem()[other.CertificatePem.Length..];
         Assert.All([ca.CertificatePem + key, ofRsa.ExportCertificatePem() + "\n" + key, "no PEM"], wrong =>
         {
-            var refused = Assert.Throws<StageException>(() => CertificateAuthority.Read(wrong));
-            Assert.Contains("RotateSecrets", refused.WayOut);
+            var refused = Assert.Throws<StageException>(() => CertificateAuthority.Read(wrong, "/quorum-ca/<cluster>/current"));
+            Assert.Contains("RotateSecrets", refused.Remedy.ToString());
             Assert.DoesNotContain("PRIVATE", refused.ToString());
         });
     }

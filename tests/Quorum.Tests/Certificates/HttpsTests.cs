@@ -22,7 +22,7 @@ public sealed class HttpsTests : IAsyncLifetime
         _material = new(_store, Sample.Names, Sample.Infra, SystemClock.Instance);
     }
 
-    private TlsState State => TlsState.Parse(_ssm.Value(Sample.Names.TlsState)!);
+    private TlsState State => TlsState.Parse(_ssm.Value(Sample.Names.TlsState)!, SecretNames.PathPlaceholder);
 
     private TrustBundle TrustedCas => TrustBundle.Parse(_ssm.Value(Sample.Names.TrustedCas));
 

@@ -113,8 +113,8 @@ public sealed class RotationTests
         var refused = await Assert.ThrowsAsync<StageException>(() => material.EnsureAsync(Cancellation));
 
         Assert.Contains(name, refused.Message);
-        Assert.StartsWith("restore the parameter's previous value", refused.WayOut);
-        Assert.DoesNotContain("/current", refused.WayOut);
+        Assert.StartsWith("restore the parameter's previous value", refused.Remedy.ToString());
+        Assert.DoesNotContain("/current", refused.Remedy.ToString());
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class RotationTests
 
                 Assert.All(cluster.Trusted, trusted => Assert.DoesNotContain(oldCa.Trim(), trusted, StringComparison.Ordinal));
                 AssertFits(ssm);
-                var state = TlsState.Parse(ssm.Value(Sample.Names.TlsState)!);
+                var state = TlsState.Parse(ssm.Value(Sample.Names.TlsState)!, SecretNames.PathPlaceholder);
                 Assert.Null(state.Step);
                 Assert.False(Trust.Accepts(oldCa, cluster.Certificates[0]));
                 Assert.Single(Certificates(ssm.Value(Sample.Names.TrustedCas)!));
@@ -199,7 +199,7 @@ public sealed class RotationTests
     [InlineData("""{"trust":4,"certificates":3}""", true)]
     public void State_OfAnEarlierRelease_RestartsTheNodesOnlyWhenTheyHaveAFormerCa(string stored, bool restarts)
     {
-        var state = TlsState.Parse(stored);
+        var state = TlsState.Parse(stored, SecretNames.PathPlaceholder);
 
         Assert.Equal(restarts, state.TrustLabel != $"{state.Trust}");
         Assert.Equal(stored, state.ToText());
@@ -278,7 +278,7 @@ public sealed class RotationTests
 
     private static void AssertFits(InMemorySsm ssm)
     {
-        var state = TlsState.Parse(ssm.Value(Sample.Names.TlsState)!);
+        var state = TlsState.Parse(ssm.Value(Sample.Names.TlsState)!, SecretNames.PathPlaceholder);
         foreach (var slot in Sample.Infra.Slots)
         {
             var certificate = ssm.Value(Sample.Names.Certificate(state.Certificates, slot.Name))!;
@@ -333,13 +333,13 @@ public sealed class RotationTests
 
         private string Revision()
         {
-            var state = TlsState.Parse(_ssm.Value(Sample.Names.TlsState)!);
+            var state = TlsState.Parse(_ssm.Value(Sample.Names.TlsState)!, SecretNames.PathPlaceholder);
             return $"{state.TrustLabel} {state.Certificates}";
         }
 
         private static (string Trusted, string Certificate)[] Load(InMemorySsm ssm)
         {
-            var state = TlsState.Parse(ssm.Value(Sample.Names.TlsState)!);
+            var state = TlsState.Parse(ssm.Value(Sample.Names.TlsState)!, SecretNames.PathPlaceholder);
             return
             [
                 .. Sample.Infra.Slots.Select(slot =>

@@ -29,6 +29,6 @@ public sealed class SecurityChoiceTests
     {
         var refused = Assert.Throws<StageException>(() =>
             SecurityChoice.Decide(new(wanted, cloud, material, formed, ImageHasSecurity: true)));
-        Assert.NotEmpty(refused.WayOut);
+        Assert.NotEmpty(refused.Remedy.ToString());
     }
 }

@@ -126,7 +126,8 @@ public sealed class DeploymentGuardTests
         var skipped = critical with { Settings = Settings with { SkipRules = [SkippableRules.UpgradeAssistant] } };
 
         Assert.NotNull(VersionGuards.Evaluate(critical));
-        Assert.Equal("every index is compatible with 9.x", skipped.Require());
+        Assert.Null(skipped.FindRefusal());
+        Assert.Equal("every index is compatible with 9.x", skipped.Describe());
         Assert.NotNull(VersionGuards.Evaluate(skipped with { Obstacles = new([new("an index is old", "reindex")], [], Unread: null) }));
     }
 

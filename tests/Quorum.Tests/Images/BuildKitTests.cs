@@ -94,7 +94,7 @@ public sealed class BuildKitTests : IDisposable
     {
         if (hasDocker) InstallFakeDocker(hasBuildx: false);
 
-        Assert.Contains("Install Docker's buildx plugin", (await Assert.ThrowsAsync<StageException>(() => BuildAsync())).WayOut);
+        Assert.Contains("Install Docker's buildx plugin", (await Assert.ThrowsAsync<StageException>(() => BuildAsync())).Remedy.ToString());
     }
 
     [Fact]
@@ -114,6 +114,6 @@ public sealed class BuildKitTests : IDisposable
         var error = await Assert.ThrowsAsync<StageException>(() => BuildAsync());
 
         Assert.All(["step 2/2 (RUN make)", "failed to solve"], part => Assert.Contains(part, error.Message));
-        Assert.Contains("emulation", error.WayOut);
+        Assert.Contains("emulation", error.Remedy.ToString());
     }
 }

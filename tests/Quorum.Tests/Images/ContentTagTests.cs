@@ -166,7 +166,7 @@ public sealed class ContentTagTests
         var error = Assert.Throws<StageException>(() => BuildContext.Read(folder.Path));
 
         Assert.Contains("disk.img", error.Message);
-        Assert.Contains(".dockerignore", error.WayOut);
+        Assert.Contains(".dockerignore", error.Remedy.ToString());
     }
 
     [Theory]

@@ -131,8 +131,8 @@ public sealed class DeployedImagesTests
         Assert.Equal(["8.17.2", "8.19.15"], versions);
         Assert.Contains(
             "to-9-needs-8.18",
-            Assert.Throws<StageException>(() => KnownVersions.Default.Require(versions, "9.3.6")).Message);
-        Assert.Contains("downgrade", Assert.Throws<StageException>(() => KnownVersions.Default.Require(versions, "8.17.2")).Message);
+            KnownVersions.Default.Refusal(versions, "9.3.6")!.What);
+        Assert.Contains("downgrade", KnownVersions.Default.Refusal(versions, "8.17.2")!.What);
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class EngineFinderTests
             new EngineFinder(host == "html" ? fake.Address : host).DockerAsync(TestContext.Current.CancellationToken));
 
         Assert.Contains(says, error.Message);
-        Assert.Contains("DOCKER_HOST", error.WayOut);
+        Assert.Contains("DOCKER_HOST", error.Remedy.ToString());
     }
 
     [Theory]

@@ -104,8 +104,8 @@ public sealed class ImageBuilderTests
     {
         var error = await Assert.ThrowsAsync<StageException>(() => Build(Faults[fault].Answer));
 
-        Assert.Contains(Faults[fault].Says, $"{error.Message} {error.WayOut}");
-        Assert.NotEmpty(error.WayOut);
+        Assert.Contains(Faults[fault].Says, $"{error.Message} {error.Remedy.ToString()}");
+        Assert.NotEmpty(error.Remedy.ToString());
     }
 
     [Fact]

@@ -16,12 +16,13 @@ public sealed class VersionAndLockTests
     [InlineData("9.5.4", "time-series-divergence-9.5")]
     public void Require_KnownBadVersion_IsRefusedWithItsNameAndSourceUnlessThatIsAllowed(string version, string name)
     {
-        var error = Assert.Throws<StageException>(() => KnownVersions.Default.Require([], version, ["downgrade"]));
+        var error = KnownVersions.Default.Refusal([], version, ["downgrade"])!.ToException();
 
         Assert.Contains(name, error.Message);
         Assert.Contains("github.com/elastic", error.Message);
-        Assert.Contains("--allow-versions", error.WayOut);
-        Assert.Contains(name, KnownVersions.Default.Require([], version, [.. KnownVersions.Default.Names]));
+        Assert.Contains("--allow-versions", error.Remedy.ToString());
+        Assert.Null(KnownVersions.Default.Refusal([], version, [.. KnownVersions.Default.Names]));
+        Assert.Contains(name, KnownVersions.Default.ProblemNames([], version));
     }
 
     [Theory]
@@ -29,7 +30,7 @@ public sealed class VersionAndLockTests
     [InlineData("9.3.0", "9.4.7", "use 9.4.8;")]
     [InlineData("9.3.0", "9.5.2", "use 9.5.5;")]
     public void Require_KnownBadVersion_NamesOneThatFitsWhatRuns(string running, string target, string wayOut) =>
-        Assert.StartsWith(wayOut, Assert.Throws<StageException>(() => KnownVersions.Default.Require([running], target)).WayOut);
+        Assert.StartsWith(wayOut, KnownVersions.Default.Refusal([running], target)!.Remedy.ToString());
 
     [Fact]
     public void Require_EachBadVersionFromEachRelease_AdvisesNoVersionThatItRefuses()
@@ -45,10 +46,10 @@ public sealed class VersionAndLockTests
         {
             foreach (var bad in known.Versions)
             {
-                var wayOut = Assert.Throws<StageException>(() => known.Require([$"{running}"], bad.To)).WayOut;
+                var wayOut = known.Refusal([$"{running}"], bad.To)!.Remedy.ToString();
                 if (Regex.Match(wayOut, @"^(use|keep) ([\d.]+)") is not { Success: true } named) continue;
 
-                Assert.Empty(known.Require([$"{running}"], named.Groups[2].Value));
+                Assert.Null(known.Refusal([$"{running}"], named.Groups[2].Value));
                 advised++;
             }
         }
@@ -59,7 +60,7 @@ public sealed class VersionAndLockTests
     [Fact]
     public void Require_SeveralProblems_AreToldAtOnce()
     {
-        var error = Assert.Throws<StageException>(() => KnownVersions.Default.Require(["8.17.2", "8.18.8"], "9.5.2"));
+        var error = KnownVersions.Default.Refusal(["8.17.2", "8.18.8"], "9.5.2")!.ToException();
 
         Assert.All(
             ["bulk-not-replicated", "time-series-divergence-9.5", "8.17.2 → 9.5.2", "to-9-needs-8.18", "to-9.1-needs-8.19"],
@@ -112,7 +113,7 @@ public sealed class VersionAndLockTests
     [InlineData("8.1.4", "bad")]
     [InlineData("8.1.5", "")]
     public void Require_VersionsInAndBesideABadRange_AreToldApart(string version, string problem) =>
-        Assert.Equal(problem, string.Join(", ", Few().Require([], version, [.. Few().Names])));
+        Assert.Equal(problem, string.Join(", ", Few().ProblemNames([], version)));
 
     [Theory]
     [InlineData("8.1.0", "8.1.1", "")]
@@ -190,7 +191,7 @@ public sealed class VersionAndLockTests
 
         Assert.Contains(
             "PinBaseImage",
-            Assert.Throws<StageException>(() => BaseLock.Read(folder.Path).DigestOf(reference, requirePinned: true)).WayOut);
+            Assert.Throws<StageException>(() => BaseLock.Read(folder.Path).DigestOf(reference, requirePinned: true)).Remedy.ToString());
     }
 
     [Theory]

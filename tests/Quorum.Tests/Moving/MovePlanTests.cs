@@ -90,7 +90,8 @@ public sealed class MovePlanTests
     {
         var snapshot = Plan("shop").Snapshot with { Version = version };
 
-        Assert.Matches(remedy, Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, id, new(8, 17, 2))).WayOut);
+        var refusal = Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, id, new(8, 17, 2)));
+        Assert.Matches(remedy, refusal.Remedy.ToString());
     }
 
     [Fact]

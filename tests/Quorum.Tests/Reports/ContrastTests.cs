@@ -21,7 +21,6 @@ public sealed partial class ContrastTests
         "starting",
         "joining",
         "recovering",
-        "soaking",
         "rollingback",
         "failed",
     ];
@@ -39,7 +38,7 @@ public sealed partial class ContrastTests
             .Concat(Activities.Select(each => (each, On: "serve", Least: Shape)))
             .Concat(Bands.Select(each => (each, On: "panel", Least: Shape)))
             .ToList();
-        Assert.Equal(26, pairs.Count);
+        Assert.Equal(25, pairs.Count);
         Assert.Empty(pairs.Where(pair => Contrast(colours[pair.each], colours[pair.On]) < pair.Least)
             .Select(pair =>
                 $"{pair.each} {colours[pair.each]} on {pair.On} {colours[pair.On]}: "

@@ -36,7 +36,7 @@ public sealed class HtmlReportTests
     {
         var sample = SampleReport.Of(failed: true);
         const string reason = "es-b1 did not start with the new revision: unknown setting [x]";
-        var stage = sample.Stages[3] with { Summary = reason, Next = ["correct images/elasticsearch, then ./build.sh Deploy"] };
+        var stage = sample.Stages[3] with { Summary = reason, Next = "correct images/elasticsearch, then ./build.sh Deploy" };
         var html = HtmlReport.Render(sample with
         {
             Stages = [stage],
@@ -213,7 +213,7 @@ public sealed class HtmlReportTests
     internal static RunReport Hostile()
     {
         var sample = SampleReport.Of(failed: true);
-        var outcome = StageOutcome.Changed(Evil, Evil, (Evil, Evil)) with { Next = [Evil] };
+        var outcome = StageOutcome.Changed(Evil, Evil, (Evil, Evil)) with { Next = Evil };
         ClusterStatus Status(ClusterStatus status) => status with
         {
             ClusterName = Evil,

@@ -5,6 +5,7 @@ using CsCheck;
 using Quorum.Access;
 using Quorum.Foundation;
 using Quorum.Reporting;
+using Quorum.Reports;
 
 namespace Quorum.Tests.Reports;
 
@@ -134,7 +135,7 @@ public sealed class RedactionTests : IDisposable
             Failure = $"could not log in with {Password}",
             Stages =
             [
-                StageOutcome.Changed("RollService", Password, ("password", Password)) with { Next = [$"curl -u elastic:{Password}"] },
+                StageOutcome.Changed("RollService", Password, ("password", Password)) with { Next = $"curl -u elastic:{Password}" },
             ],
         };
         var store = new ArtifactStore(Path.Combine(_folder, "artifacts"), _redaction);
@@ -150,7 +151,7 @@ public sealed class RedactionTests : IDisposable
         {
             var terminal = Terminal.Create(writer, redirected: true, _ => null);
             foreach (var stage in report.Stages) RunSummary.WriteStage(terminal, stage, _redaction);
-            RunSummary.WriteEnd(terminal, report.Stages, hasReport: true, _redaction);
+            RunSummary.WriteEnd(terminal, new RunSubject(), report.Stages, hasReport: true, _redaction);
             writer.WriteLine(new StageException(Password, Password).ToString());
             writer.Write(new ClusterCredentials("elastic", Password));
         }

@@ -26,9 +26,9 @@ internal static class SampleReport
                 : StageOutcome.Changed("RollService", "halted: es-b1 did not come back within 10 m") with
                 {
                     Result = StageResult.Failed,
-                    Next = ["./build.sh Status", "./build.sh Rollback"],
+                    Next = "./build.sh Status\n./build.sh Rollback",
                 }),
-            Took(2, StageOutcome.Unchanged("SmokeTestCluster", "20 checks passed")) with { Next = ["curl http://127.64.1.11:9200/"] },
+            Took(2, StageOutcome.Unchanged("SmokeTestCluster", "20 checks passed")) with { Next = "curl http://127.64.1.11:9200/" },
         ],
         Roll = Roll(failed, slotsPerZone),
         Proof = new(Start, At(180), 3412, 2, 5, 3301) { Copies = 4, Gaps = [new("writer 1", At(101), At(102.5))] },
@@ -92,7 +92,6 @@ internal static class SampleReport
                 .. down,
                 new(SlotActivity.Joining, At(from + 8), At(from + 14)),
                 new(SlotActivity.Recovering, At(from + 14), At(from + 19)),
-                .. name == "es-a1" ? [new(SlotActivity.Soaking, At(from + 19), At(from + 35))] : Array.Empty<SlotSpan>(),
             ];
     }
 

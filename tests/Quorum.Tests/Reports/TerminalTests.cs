@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Reporting;
+using Quorum.Reports;
 using Quorum.Smoke;
 using Spectre.Console;
 
@@ -18,7 +20,7 @@ public sealed class TerminalTests : IDisposable
     {
         var terminal = Terminal.Create(_output, redirected, name => name == "NO_COLOR" ? noColor : null);
         foreach (var stage in SampleReport.Of(failed: true).Stages) RunSummary.WriteStage(terminal, stage);
-        RunSummary.WriteEnd(terminal, SampleReport.Of(failed: true).Stages, hasReport: true);
+        RunSummary.WriteEnd(terminal, new RunSubject(), SampleReport.Of(failed: true).Stages, hasReport: true);
         Assert.DoesNotContain('\e', _output.ToString());
     }
 
@@ -30,11 +32,11 @@ public sealed class TerminalTests : IDisposable
         StageOutcome[] stages =
         [
             StageOutcome.Changed("BuildImage", "built\n  [1] layer"),
-            new("RollService", StageResult.Failed, reason, [], default, TimeSpan.FromSeconds(72), ["./build.sh Status"]),
+            new("RollService", StageResult.Failed, reason, [], default, TimeSpan.FromSeconds(72), "./build.sh Status"),
         ];
         var terminal = Terminal.Create(_output, redirected: true, _ => null);
         foreach (var stage in stages) RunSummary.WriteStage(terminal, stage);
-        RunSummary.WriteEnd(terminal, stages, hasReport: true);
+        RunSummary.WriteEnd(terminal, new RunSubject(), stages, hasReport: true);
         Assert.Equal(
             [
                 "BuildImage       Changed        0.0 s  built [1] layer",
@@ -153,7 +155,7 @@ public sealed class TerminalTests : IDisposable
     public async Task Progress_Redirected_PrintsALinePerChangeAndSparselyInBetween()
     {
         var clock = new ManualClock();
-        await LiveProgress.RunAsync(Terminal.Create(_output, redirected: true, _ => null), clock, async progress =>
+        await ShowAsync(Terminal.Create(_output, redirected: true, _ => null), clock, async progress =>
         {
             for (var i = 0; i <= 100; i++)
             {
@@ -179,7 +181,7 @@ public sealed class TerminalTests : IDisposable
     public async Task Progress_NotEverythingAskedFor_IsALineNowAndThen()
     {
         var clock = new ManualClock();
-        await LiveProgress.RunAsync(Terminal.Create(_output, redirected: true, _ => null), clock, async progress =>
+        await ShowAsync(Terminal.Create(_output, redirected: true, _ => null), clock, async progress =>
         {
             for (var i = 0; i < 70; i++)
             {
@@ -234,7 +236,7 @@ public sealed class TerminalTests : IDisposable
     [Fact]
     public async Task Progress_OnATerminal_IsOneLineThatIsGoneWithTheStage()
     {
-        var result = await LiveProgress.RunAsync(Screen(height: 24), new ManualClock(), progress =>
+        var result = await ShowAsync(Screen(height: 24), new ManualClock(), progress =>
         {
             progress.Report(new("es-a1", "waiting for es-a1 to join", 0.17) { Left = "about 40 s left" });
             Assert.Contains("es-a1  waiting for es-a1 to join 17 %  about 40 s left", _output.ToString());
@@ -251,7 +253,7 @@ public sealed class TerminalTests : IDisposable
         var step =
             "LABEL org.opencontainers.image.title=\"Quorum Elasticsearch\"       \n   "
                 + $"org.opencontainers.image.description=\"{new string('x', 200)}\"";
-        await LiveProgress.RunAsync(Terminal.Create(_output, redirected: true, _ => null), new ManualClock(), progress =>
+        await ShowAsync(Terminal.Create(_output, redirected: true, _ => null), new ManualClock(), progress =>
         {
             progress.Report(new("step 4/16", step, 0.19));
             progress.Report(new("step 4/16", "done", 0.25, step));
@@ -270,7 +272,7 @@ public sealed class TerminalTests : IDisposable
     [InlineData(3)]
     public async Task Progress_OnATerminalWithoutRoom_PrintsLines(int height)
     {
-        await LiveProgress.RunAsync(Screen(height), new ManualClock(), progress =>
+        await ShowAsync(Screen(height), new ManualClock(), progress =>
         {
             foreach (var slot in (string[])["es-a1", "es-a2", "es-b1", "es-b2"]) progress.Report(new(slot, "stopping"));
             return Task.FromResult(0);
@@ -282,7 +284,7 @@ public sealed class TerminalTests : IDisposable
     public async Task Progress_WindowMadeSmallMeanwhile_GoesOnAndEndsWithTheWork()
     {
         var screen = new Screenful(_output) { Height = 24 };
-        var result = await LiveProgress.RunAsync(Screen(screen), new ManualClock(), progress =>
+        var result = await ShowAsync(Screen(screen), new ManualClock(), progress =>
         {
             for (var i = 0; i < 20; i++)
             {
@@ -313,6 +315,10 @@ public sealed class TerminalTests : IDisposable
         public void SetEncoding(System.Text.Encoding encoding) { }
     }
 
+    private static Task<T> ShowAsync<T>(
+        IAnsiConsole console, IClock clock, Func<IProgress<StageProgress>, Task<T>> work, bool everything = true) =>
+        new LiveProgress(console, clock, everything).ShowAsync(name: null, work);
+
     [Fact]
     public void Artifacts_Saved_ReadBackAndLeaveNoOtherFile()
     {
@@ -320,21 +326,11 @@ public sealed class TerminalTests : IDisposable
         var outcome = SampleReport.Of().Stages[0];
         store.Save(outcome);
         store.Save(outcome with { Summary = "again" });
-        var read = store.Load("BuildImage")!;
-        Assert.Equal(("again", StageResult.Changed, outcome.Duration), (read.Summary, read.Result, read.Duration));
-        Assert.Equal(outcome.Facts, read.Facts);
+        var read = JsonNode.Parse(File.ReadAllText(Path.Combine(_folder, "BuildImage.json")))!;
+        Assert.Equal(["stage", "result", "summary", "facts", "started", "duration", "next"], read.AsObject().Select(field => field.Key));
+        Assert.Equal(("again", "Changed", $"{outcome.Duration}"), ($"{read["summary"]}", $"{read["result"]}", $"{read["duration"]}"));
+        Assert.Equal(outcome.Facts, read["facts"]!.AsArray().Select(fact => KeyValuePair.Create($"{fact!["key"]}", $"{fact["value"]}")));
         Assert.Equal(["BuildImage.json"], Directory.GetFiles(_folder).Select(Path.GetFileName));
-    }
-
-    [Theory]
-    [InlineData("{\"stage\":\"Buil")]
-    [InlineData("")]
-    [InlineData("null")]
-    public void Artifacts_HalfWrittenOrStrange_ReadAsNone(string content)
-    {
-        File.WriteAllText(Path.Combine(_folder, "BuildImage.json"), content);
-        Assert.Null(new ArtifactStore(_folder, new Redaction()).Load("BuildImage"));
-        Assert.Null(new ArtifactStore(_folder, new Redaction()).Load("Nothing"));
     }
 
     [Fact]

@@ -98,14 +98,6 @@ public sealed class LockTests
     }
 
     [Fact]
-    public async Task Break_OfALockThatWasNeverTaken_LeavesNoParameter()
-    {
-        await LockStore.ForceReleaseAsync(default);
-
-        Assert.Empty(_versions);
-    }
-
-    [Fact]
     public async Task Lock_ThatIsLent_IsNeitherTakenNorFreed()
     {
         var sharedLock = new RollLock(_cluster, Ann with { IsLent = true }, _cluster, Policy.Default, _cluster);

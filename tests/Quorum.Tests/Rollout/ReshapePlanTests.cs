@@ -139,5 +139,6 @@ public sealed class ReshapePlanTests
     }
 
     [Fact]
-    public void Plan_OnlyIngestChanges_IsEmpty() => Assert.True(new ReshapeFixture("*1:md>mdi").Plan().IsEmpty);
+    public void Plan_OnlyIngestChanges_IsEmpty() =>
+        Assert.True(new ReshapeFixture("*1:md>mdi").Plan() is { Steps.IsEmpty: true, Refusals.IsEmpty: true });
 }

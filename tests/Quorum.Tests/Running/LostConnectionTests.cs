@@ -35,8 +35,8 @@ public sealed class LostConnectionTests
     {
         var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
         Assert.Equal($"The connection was lost: {error.Message}", explained.Message);
-        Assert.Contains(".nuke/temp/local/local/log.txt", explained.WayOut);
-        Assert.StartsWith($"resume with {StageException.SameCommand}", explained.WayOut, StringComparison.Ordinal);
+        Assert.Contains(".nuke/temp/local/local/log.txt", explained.Remedy.ToString());
+        Assert.StartsWith($"resume with {Advice.Rerun}", explained.Remedy.ToString(), StringComparison.Ordinal);
         Assert.Same(error, explained.InnerException);
     }
 
@@ -51,7 +51,7 @@ public sealed class LostConnectionTests
         var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
 
         Assert.Contains(expected, explained.Message);
-        Assert.DoesNotContain("Rollback", explained.WayOut);
+        Assert.DoesNotContain("Rollback", explained.Remedy.ToString());
     }
 
     [Fact]
@@ -61,8 +61,8 @@ public sealed class LostConnectionTests
             LostConnection.Explain(
                 new TransientPortException("ecs:ListTasks: no answer in time"),
                 Local with { Cloud = CloudKind.Aws, Profile = "prod" }));
-        Assert.Contains("credentials", explained.WayOut);
-        Assert.DoesNotMatch("embedded|temp/local", explained.WayOut);
+        Assert.Contains("credentials", explained.Remedy.ToString());
+        Assert.DoesNotMatch("embedded|temp/local", explained.Remedy.ToString());
     }
 
     public static TheoryData<Exception> AccessDeniedErrors =>
@@ -77,7 +77,7 @@ public sealed class LostConnectionTests
     {
         var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
         Assert.Contains("AWS refused a call", explained.Message);
-        Assert.Contains("./build.sh Verify", explained.WayOut);
+        Assert.Contains("./build.sh Verify", explained.Remedy.ToString());
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class LostConnectionTests
         var error = new ElasticsearchException(
             "GET /", new Uri("https://es-a1:9200"), HttpStatusCode.Unauthorized, "security_exception", "unable to authenticate user");
         var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
-        Assert.StartsWith("set new passwords with ./build.sh RotateSecrets", explained.WayOut, StringComparison.Ordinal);
+        Assert.StartsWith("set new passwords with ./build.sh RotateSecrets", explained.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -108,8 +108,8 @@ public sealed class LostConnectionTests
         var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
 
         Assert.Equal(expected, explained.Message);
-        Assert.StartsWith("log in", explained.WayOut, StringComparison.Ordinal);
-        Assert.Contains("aws configure export-credentials", explained.WayOut, StringComparison.Ordinal);
+        Assert.StartsWith("log in", explained.Remedy.ToString(), StringComparison.Ordinal);
+        Assert.Contains("aws configure export-credentials", explained.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -139,13 +139,13 @@ public sealed class LostConnectionTests
 
         var explained = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
 
-        Assert.StartsWith(advice, explained.WayOut, StringComparison.Ordinal);
-        Assert.Equal(!isJob, explained.WayOut.Contains("aws sso login", StringComparison.Ordinal));
+        Assert.StartsWith(advice, explained.Remedy.ToString(), StringComparison.Ordinal);
+        Assert.Equal(!isJob, explained.Remedy.ToString().Contains("aws sso login", StringComparison.Ordinal));
         if (error is StageException) Assert.Equal(error.Message, explained.Message);
 
-        static StageException FailedCheck(string why) => Assert.Throws<StageException>(() => Preflight.Require(
+        static StageException FailedCheck(string why) => Preflight.Run(
             new() { AccountId = "123456789012", Caller = new Quorum.Smoke.Failed(why) },
-            Preflight.BeforeTheFirstChange, [], new Progress<StageProgress>()));
+            Preflight.BeforeTheFirstChange, []).Refusal!.ToException();
     }
 
     [Fact]

@@ -52,7 +52,8 @@ public sealed class RunEndTests
     [InlineData(Noon, Evening, false)]
     [InlineData(Evening, Noon, true)]
     public void Stop_BeforeTheEnd_AdvisesAProfileOnlyIfTheCredentialsExpire(string jobEnd, string credentialsExpiry, bool advisesProfile) =>
-        Assert.Equal(advisesProfile, Read(jobEnd, credentialsExpiry)!.StopException("late").AsFailure().WayOut.Contains("AWS_PROFILE"));
+        Assert.Equal(
+            advisesProfile, Read(jobEnd, credentialsExpiry)!.StopException("late").AsFailure().Remedy.ToString().Contains("AWS_PROFILE"));
 
     private static RunDeadline? Read(string? jobEnd, string? credentialsExpiry, string? token = "token", bool usesAws = true)
     {

@@ -82,16 +82,6 @@ public sealed class UnfinishedWorkTests
         static string OptionsOf(Command command) => string.Join(' ', command.ResumeCommand.ToArguments());
     }
 
-    [Fact]
-    public void Settings_OnTheCommandLine_AreKeptWhenTheyShapeTheCluster()
-    {
-        string[] arguments = ["Deploy", "--volume-size", "200", "--cluster-name", "b", "--skip-rules", "green"];
-        var run = Quorum.Input.Settings.Invocations.Of("prod", arguments);
-
-        Assert.Equal([("--volume-size", "200")], run.ConfigurationOptions(Advice.Deploy).Select(option => (option.Name, option.Value)));
-        Assert.Empty(run.ConfigurationOptions(Advice.Snapshot));
-    }
-
     [Theory]
     [InlineData("POST", "/books/_search", "None")]
     [InlineData("POST", "/_ingest/pipeline/_simulate", "None")]

@@ -25,7 +25,7 @@ public sealed class SmokeStageTests
         Assert.Equal((Verdict.Fail, 3, "worse", "do this"), (result.Verdict, result.Attempt, result.Evidence, result.Remedy));
         var e = Assert.Throws<StageException>(() => Whole(result).Outcome(null));
         Assert.Contains("x: worse", e.Message);
-        Assert.Contains("x: do this", e.WayOut);
+        Assert.Contains("x: do this", e.Remedy.ToString());
         Assert.IsType<SmokeResult>(e.Evidence);
     }
 

@@ -130,7 +130,7 @@ public sealed class IndexRepairTests
     public async Task Snapshot_WithAChecksum_ServesOnlyWhileItsDocumentsHaveIt()
     {
         var repair = CreateRepair("all-lost");
-        var recorded = SnapshotChecksums.Text(await IndexDigest.ReadAsync(CreateContext().Client, RestoredCopy, default));
+        var recorded = SnapshotChecksums.Text(await CreateContext().Client.DigestAsync(RestoredCopy));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["books"] = recorded } };
         var index = Damaged() with { Snapshot = RestorePlanTests.NightlySnapshot with { Metadata = notes } };
         await repair.PrepareAsync(index, default);

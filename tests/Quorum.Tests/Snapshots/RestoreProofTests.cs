@@ -15,7 +15,7 @@ public sealed class RestoreProofTests
     public async Task Indices_BeyondTheLimitOfOneRestore_AreOnlyCountedUnlessTheSnapshotHasTheirChecksum()
     {
         var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
-        var checksum = SnapshotChecksums.Text(await IndexDigest.ReadAsync(client, "d", default));
+        var checksum = SnapshotChecksums.Text(await client.DigestAsync("d"));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["d"] = checksum } };
         var snapshot = RestorePlanTests.NightlySnapshot with { Indices = [.. DocumentCounts.Keys], DataStreams = [], Metadata = notes };
         var plan = new RestorePlan(RestoreRequest.Read(indices: "*"), snapshot, RestorePlanTests.CreateTarget());

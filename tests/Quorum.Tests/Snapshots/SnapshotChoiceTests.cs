@@ -82,7 +82,7 @@ public sealed class SnapshotChoiceTests
         var refused = Assert.Throws<StageException>(() => SnapshotChoice.For(all, RestoreRequest.Read(), Version));
 
         Assert.Contains("Snapshots of parts of the cluster hold orders", refused.Message);
-        Assert.Contains("--restore-indices", refused.WayOut);
+        Assert.Contains("--restore-indices", refused.Remedy.ToString());
     }
 
     [Fact]

@@ -167,7 +167,7 @@ public sealed class AccountCompatibilityTests
         }
         catch (StageException refusal)
         {
-            return $"{refusal.Message}\n{refusal.WayOut}";
+            return $"{refusal.Message}\n{refusal.Remedy.ToString()}";
         }
     }
 

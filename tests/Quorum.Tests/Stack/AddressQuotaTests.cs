@@ -34,7 +34,7 @@ public sealed class AddressQuotaTests
             }));
 
         if (remedy is null) Assert.Null(failure);
-        else Assert.Matches($"(?s)^{remedy}.*--desired-value {used + needed}$", Assert.IsType<StageException>(failure).WayOut);
+        else Assert.Matches($"(?s)^{remedy}.*--desired-value {used + needed}$", Assert.IsType<StageException>(failure).Remedy.ToString());
     }
 
     [Fact]

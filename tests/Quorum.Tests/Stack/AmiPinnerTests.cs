@@ -82,7 +82,7 @@ public sealed class AmiPinnerTests : IDisposable
         var error = await FailsAsync(
             new ParameterNotFoundException("none") { ErrorCode = "ParameterNotFound", StatusCode = HttpStatusCode.BadRequest });
         Assert.Equal($"There is no parameter {EcsAmi.Parameter(arm: false)} in eu-central-1.", error.Message);
-        Assert.Contains("DeployRegion", error.WayOut);
+        Assert.Contains("DeployRegion", error.Remedy.ToString());
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class AmiPinnerTests : IDisposable
         Assert.Contains("AccessDeniedException: User is not authorized", error.Message);
         Assert.Contains(
             "ssm:GetParameter on arn:aws:ssm:eu-central-1::parameter/aws/service/ecs/optimized-ami/amazon-linux-2023/recommended/image_id",
-            error.WayOut);
+            error.Remedy.ToString());
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class AmiPinnerTests : IDisposable
         var error = await Assert.ThrowsAsync<StageException>(() => PinAsync(ssm, Settings()));
 
         Assert.Contains("infra/ami.lock.json cannot be used", error.Message);
-        Assert.Contains("git checkout -- infra/ami.lock.json", error.WayOut);
+        Assert.Contains("git checkout -- infra/ami.lock.json", error.Remedy.ToString());
         Assert.Equal(text, Text());
         Assert.Empty(ssm.Asked);
     }

@@ -102,7 +102,7 @@ public sealed class DiagnosisTests
     {
         var (symptoms, expectedText) = Table[situation];
 
-        var problem = Diagnosis.Of(symptoms);
+        var problem = Diagnosis.All(symptoms).FirstOrDefault();
 
         Assert.Matches(expectedText, problem is null ? "" : $"{problem.Name}{(problem.IsLasting ? "!" : "")} | {problem} | {problem.Next}");
     }

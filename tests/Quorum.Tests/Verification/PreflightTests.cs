@@ -20,8 +20,12 @@ public sealed class PreflightTests
 
     private readonly List<StageProgress> said = [];
 
-    private KeyValuePair<string, string> Require(VerifyFacts facts, IReadOnlyList<string> names, params string[] skipped) =>
-        Preflight.Require(facts, names, [.. skipped], new SynchronousProgress<StageProgress>(said.Add));
+    private KeyValuePair<string, string> Require(VerifyFacts facts, IReadOnlyList<string> names, params string[] skipped)
+    {
+        var result = Preflight.Run(facts, names, [.. skipped]);
+        result.Checks.ReportTo(new SynchronousProgress<StageProgress>(said.Add));
+        return result.Refusal is { } refusal ? throw refusal.ToException() : result.Note;
+    }
 
     [Fact]
     public void Roll_TwoConditionsDoNotHold_NamesBothWithRemedyAndTheWayAroundThem()
@@ -30,8 +34,8 @@ public sealed class PreflightTests
         Assert.Contains("secrets: /q/key (KEY of es-a1) does not exist", e.Message);
         Assert.Contains("log-stream: ResourceNotFoundException", e.Message);
         Assert.DoesNotContain("account", e.Message);
-        Assert.Contains("./build.sh ProvisionInfra", e.WayOut);
-        Assert.Contains("--skip-rules secrets+log-stream", e.WayOut);
+        Assert.Contains("./build.sh ProvisionInfra", e.Remedy.ToString());
+        Assert.Contains("--skip-rules secrets+log-stream", e.Remedy.ToString());
         Assert.Contains(said, step => step is { Item: "secrets", State: "[NG]" });
     }
 

@@ -157,7 +157,7 @@ public sealed class VerifyCheckTests
         facts with { Volumes = First(facts.Volumes, change) };
 
     private static VerifyResult Judge(VerifyFacts facts) =>
-        VerifyResult.Of(facts, VerifyChecks.All, new SynchronousProgress<StageProgress>(_ => { }), default, default);
+        VerifyResult.Of(facts, VerifyChecks.All, default, default);
 
     private static VerifiedCheck Judge(string name, VerifyFacts facts) => Judge(facts).Checks.Single(check => check.Name == name);
 

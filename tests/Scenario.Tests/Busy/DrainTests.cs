@@ -23,7 +23,7 @@ public sealed class DrainTests : LabScenario
 
         await Lab.SendAsync("PUT", SnapshotPath);
         if (usesShutdownRecord) await Lab.RunAsync(Deploy, interruptAt: "left on");
-        await Lab.UntilAsync(async () => await client.SnapshotsUnderWayAsync(Lab.Cancellation) == 0);
+        await Lab.UntilAsync(async () => await client.RunningSnapshotsAsync(Lab.Cancellation) is []);
 
         Assert.Contains(OldSlot, await NodesWithCopiesAsync());
         Assert.Equal("SUCCESS", (string?)(await Lab.GetAsync(SnapshotPath))["snapshots"]![0]!["state"]);

@@ -51,7 +51,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
     private string PublishedCas => InitialState.ParametersOf(lab)[Names.TrustedCas];
 
-    private TlsState State => TlsState.Parse(InitialState.ParametersOf(lab)[Names.TlsState]);
+    private TlsState State => TlsState.Parse(InitialState.ParametersOf(lab)[Names.TlsState], SecretNames.PathPlaceholder);
 
     /// <summary>Runs the command once with valid certificates, to record its write calls.</summary>
     public static async Task<ExpiryCase> BeginAsync(Lab lab, ExpirySituation situation, bool hasCaKey)

@@ -219,7 +219,7 @@ public sealed class RenewalGuardTests : LabScenario
     private Task<bool> AgeCaAsync() => Lab.OnClusterAsync(async cluster =>
     {
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
-        using var ca = CertificateAuthority.Read((await store.ReadAsync(names.CurrentCa, Lab.Cancellation))!);
+        using var ca = CertificateAuthority.Read((await store.ReadAsync(names.CurrentCa, Lab.Cancellation))!, names.CurrentCa);
         using var aged = ca.Extend(Lab.Clock.Now + (500 * Day) - CertificateAuthority.CaValidity);
         await store.WriteSecretAsync(names.CurrentCa, aged.ToPem(), overwrite: true, Lab.Cancellation);
         return await store.WriteAsync(names.TrustedCas, aged.CertificatePem, overwrite: true, Lab.Cancellation);

@@ -192,7 +192,7 @@ public sealed class DeployTests : LabScenario
         runner.Results.Pushed = missing;
         var ended = await Assert.ThrowsAsync<RollEndedException>(() => runner.RunAsync(command, default));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
-        Assert.Contains("./build.sh Verify", ended.WayOut, StringComparison.Ordinal);
+        Assert.Contains("./build.sh Verify", ended.Remedy.ToString(), StringComparison.Ordinal);
         Assert.Equal(before, await Lab.TasksAsync());
     }
 

@@ -167,7 +167,7 @@ public sealed class TakeOverTests : LabScenario
 
         // The earlier release's slots must also stay unchanged if the first deployment after the update declares different node groups,
         // even though that release's stack outputs contain no sizes.
-        using var aws = new AwsClients(settings);
+        using var aws = new AwsClients(settings, SystemClock.Instance);
         var other = settings.Infra with { VolumeSize = 10, NodeGroups = """{ "next": { "Roles": "master data", "PerZone": 1 } }""" };
         var keptSlotSettings = await SlotKeeping.KeepAsync(other, OutputsReader.Read(releasedGraph.Outputs), aws.Ec2, new(), default);
         Assert.All(

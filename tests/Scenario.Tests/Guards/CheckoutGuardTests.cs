@@ -177,7 +177,7 @@ public sealed class CheckoutGuardTests : GuardScenario
 
     private static void SetCommandLine(string command)
     {
-        Invocation.Current = Invocations.Of(Lab.DefaultProfile, command.Split(' '));
+        Invocation.Current = Invocations.Of(TestInput.Read(command));
         Invocation.Current.GetVariable = _ => null;
     }
 

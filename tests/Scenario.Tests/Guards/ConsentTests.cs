@@ -41,8 +41,8 @@ public sealed class ConsentTests : LabScenario
 
         foreach (var record in records)
         {
-            Assert.Throws<StageException>(() => record.RequireNoNewerRelease(Lab.Settings));
-            record.RequireNoNewerRelease(CommandLineSettings);
+            Assert.NotNull(record.RefusalOfOlderRelease(Lab.Settings));
+            Assert.Null(record.RefusalOfOlderRelease(CommandLineSettings));
         }
     }
 
@@ -152,6 +152,7 @@ public sealed class ConsentTests : LabScenario
     private async Task<string?> RefusalAsync(QuorumSettings settings, string? confirm = null)
     {
         using var context = new StageContext(settings, Lab.Clock) { Say = _ => { } };
-        return (await new RemovalGuard(context, confirm).RefusalAsync(Lab.Cancellation))?.Message;
+        var guard = new RemovalGuard(context, confirm);
+        return guard.Policy.Refusal(await guard.ReadChangesAsync(Lab.Cancellation))?.Message;
     }
 }

@@ -74,7 +74,7 @@ public sealed class DataGuardTests : LabScenario
     {
         var request = new MoveRequest("backups/old/", ["*"], ["excepted"], null, null, IsFinalRound: false);
         Directory.CreateDirectory(Path.Combine(Lab.Settings.LocalSnapshotFolder, request.From));
-        var source = new RestoreSource(request.From, Lab.Settings);
+        var source = new RestoreSource(request.From, Lab.Settings, "--restore-from");
         var mark = new MoveMark(source.Key, SnapshotStartMillis: 1, HasAliases: false);
         await CreateAsync("failed", mark);
         await CreateAsync("excepted", mark);

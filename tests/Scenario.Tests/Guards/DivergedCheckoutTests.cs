@@ -61,9 +61,9 @@ public sealed class DivergedCheckoutTests : GuardScenario
         var refusal = policy.Refusal([stack, unreadable])!;
 
         Assert.Contains("possibly also remove users", refusal.Message);
-        Assert.Contains("stack-removals", refusal.WayOut);
-        Assert.DoesNotContain("--confirm", refusal.WayOut);
-        Assert.Contains("--confirm", policy.Refusal([stack with { AffectsStack = false }, unreadable])!.WayOut);
+        Assert.Contains("stack-removals", refusal.Remedy.ToString());
+        Assert.DoesNotContain("--confirm", refusal.Remedy.ToString());
+        Assert.Contains("--confirm", policy.Refusal([stack with { AffectsStack = false }, unreadable])!.Remedy.ToString());
     }
 
     [Fact]

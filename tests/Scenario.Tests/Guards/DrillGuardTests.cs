@@ -51,7 +51,8 @@ public sealed class DrillGuardTests : LabScenario
             using var http = new HttpMessageInvoker(BeforeEachRead(node, ChangeAsync));
             var client = new ElasticsearchClient(http, [node.BaseAddress!], clock: Lab.Clock);
             var drill = new RestoreComparison(client, snapshots, snapshots.Goal, Lab.Clock);
-            return await drill.RunAsync(null, Lab.SilentProgress, Lab.Cancellation);
+            var results = await drill.RunAllAsync(null, allowsEmptyCluster: false, Lab.SilentProgress, Lab.Cancellation);
+        return results[0];
 
             Task ChangeAsync(string index) =>
                 index.StartsWith(RestoreComparison.Prefix, StringComparison.Ordinal) ? changeRestored(index) : changeOriginal();

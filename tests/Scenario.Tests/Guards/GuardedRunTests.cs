@@ -53,7 +53,8 @@ public sealed class GuardedRunTests : GuardScenario
         await Assert.ThrowsAsync<StageException>(() => EvaluateAsync(new TransientPortException("cut off")));
 
         Task<Problem?> EvaluateAsync(Exception? cause) =>
-            Guard.Of("any", GuardPoint.Build, _ => throw new StageException("failed", "repeat", cause)).Evaluate(new(NewRun()));
+            Guard.Of("any", GuardPoint.Build, _ => throw new StageException("failed", "repeat", cause))
+                .Evaluate(new(NewRun()) { IsPreview = true });
     }
 
     [Fact]

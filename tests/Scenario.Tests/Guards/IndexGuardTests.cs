@@ -118,7 +118,7 @@ public sealed class IndexGuardTests : GuardScenario
         await Lab.SendAsync("PUT", "/books", """{"settings":{"index.lifecycle.name":"kept"}}""");
         await SaveAsOldClusterAsync();
         var client = await Lab.ClientAsync();
-        var source = new RestoreSource("old/", Context.Settings);
+        var source = new RestoreSource("old/", Context.Settings, "--restore-from");
         var books = await client.DescribeIndicesAsync(["books"], Lab.Cancellation);
         var noShards = Array.Empty<ShardStatistics>().ToLookup(shard => shard.Index);
 
@@ -144,7 +144,7 @@ public sealed class IndexGuardTests : GuardScenario
     {
         var client = await Lab.ClientAsync();
         foreach (var index in (string[])["books-copied", "books-own", "films"]) await client.CreateIndexAsync(index, 1, 1, default);
-        var source = new RestoreSource("old/", Context.Settings with { Cloud = CloudKind.Aws });
+        var source = new RestoreSource("old/", Context.Settings with { Cloud = CloudKind.Aws }, "--restore-from");
         var moveMarkSettings = new JsonObject
         {
             [MoveMark.Setting] = $"{new MoveMark(source.Key, 0, false)}",

@@ -4,6 +4,7 @@ using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Settings;
+using Quorum.Smoke;
 using Quorum.Status;
 
 namespace Quorum.Scenarios.Guards;
@@ -34,7 +35,7 @@ public sealed class NodeGuardsTests : GuardScenario
         var deployment = RunOn(withoutRole);
         var skippingPreview = RunOn(withoutRole, Context.Settings with { SkipRules = ["execution-role"] }) with { IsPreview = true };
 
-        Assert.NotNull((await NodeGuards.ReadPreconditionsAsync(RunOn(cluster)))!.Facts.Image.Value);
+        Assert.Contains("image", (await NodeGuards.ReadPreconditionsAsync(RunOn(cluster)))!.Checks.Names(Verdict.Pass));
         Assert.NotNull(NodeGuards.Evaluate((await NodeGuards.ReadPreconditionsAsync(deployment))!));
         await Assert.ThrowsAsync<NotCheckedException>(() => NodeGuards.ReadPreconditionsAsync(deployment with { IsPreview = true }));
         Assert.Null(NodeGuards.Evaluate((await NodeGuards.ReadPreconditionsAsync(skippingPreview))!));

@@ -77,7 +77,10 @@ public sealed class StackGuardTests : GuardScenario
         using var stack = await OpenAsync(Context.Settings with { Provision = new() { Refresh = false } });
         var before = stack.State;
 
-        await new Teardown(stack, [], Lab.SilentProgress).PrepareAsync(DestroyPlan.Of(before.Graph, ["gone"]), Lab.Cancellation);
+        var teardown = new Teardown(stack, [], Lab.SilentProgress);
+        var plan = DestroyPlan.Of(before.Graph, ["gone"]);
+        await Assert.ThrowsAsync<OperationCanceledException>(
+            () => teardown.RunAsync(plan, () => throw new OperationCanceledException(), () => Task.CompletedTask, Lab.Cancellation));
 
         Assert.Same(before, stack.State);
     }

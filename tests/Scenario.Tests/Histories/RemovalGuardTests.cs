@@ -37,7 +37,7 @@ public sealed class RemovalGuardTests : LabScenario
         Assert.Empty(await DefinitionsLostAsync());
 
         // Only the cluster's own name counts as a confirmation.
-        Assert.NotEmpty(await RefusedRemovalsAsync(context => new RemovalGuard(context, "another").RequireAsync(Lab.Cancellation)));
+        Assert.NotEmpty(await RefusedRemovalsAsync(context => GuardTheStackAsync(context, "another")));
         Assert.Empty(await RefusedRemovalsAsync(context => GuardTheStackAsync(context, Lab.ClusterName)));
 
         static (string, string) Option(string option) => ("InfraOptions", $"{KibanaAddressTests.ManagedBalancerOptions};{option}");

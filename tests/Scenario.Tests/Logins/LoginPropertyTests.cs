@@ -156,7 +156,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     {
         var nodes = await cluster.NodesAsync(default);
         var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
-        await users.RotateAsync(default);
+        await users.RotateAsync([], default);
         await users.RetireAsync(default);
         return true;
     });

@@ -71,7 +71,7 @@ public sealed class RescueTests : LabScenario
         var write = new CurlCommand("/typed/_doc/1?refresh=true", "put", """{"a":"private"}""", "elastic", Confirm: null);
         var (client, confirmed) = (await Lab.ClientAsync(), write with { Confirm = Lab.Settings.ClusterName });
 
-        Assert.Contains("--confirm quorum-test", (await Assert.ThrowsAsync<StageException>(() => RunAsync(write))).WayOut);
+        Assert.Contains("--confirm quorum-test", (await Assert.ThrowsAsync<StageException>(() => RunAsync(write))).Remedy.ToString());
         await RunAsync(confirmed, dryRun: true);
         Assert.DoesNotContain("typed", await client.NamesInUseAsync(default));
         await RunAsync(confirmed);

@@ -42,7 +42,7 @@ public sealed class RestoreTests : LabScenario
         var throughSsm = await Lab.OutcomeOfAsync([.. advice, "--cluster-access", "ssm"]);
         Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
 
-        await client.DeleteDocumentAsync("books", "1", default);
+        await client.DeleteDocumentAsync("books", "1", refresh: false, default);
         var older = await Lab.OutcomeOfAsync([.. command, "--restore-prefix", "old-"]);
         Assert.EndsWith("1 index different from the original", older.Summary);
 
@@ -181,7 +181,7 @@ public sealed class RestoreTests : LabScenario
         {
             var nodes = await cluster.NodesAsync(default);
             var clusterUsers = new ClusterUsers(store, names, new(store, names), login => cluster.Connect(login, nodes));
-            await clusterUsers.RotateAsync(default);
+            await clusterUsers.RotateAsync([], default);
             await clusterUsers.RetireAsync(default);
             return clusterUsers;
         });

@@ -7,17 +7,14 @@ namespace Quorum.Scenarios.Roll;
 /// <summary>Follows the next step that an error suggests, like a user who copies it from the terminal.</summary>
 internal static partial class SuggestedSteps
 {
-    /// <param name="originalArgs">The arguments of the run that failed.</param>
     /// <returns>The arguments of each suggested command, except Docs commands.</returns>
-    public static IReadOnlyList<string[]> Commands(this StageException failure, params string[] originalArgs) =>
-        PrintedAdvice.AllCommands(NextCommand.For(failure.WayOut, Lab.DefaultProfile, originalArgs));
+    public static IReadOnlyList<string[]> Commands(this StageException failure) => PrintedAdvice.AllCommands(failure.Remedy.ToString());
 
     /// <returns>The arguments of each command that a failed run has suggested, except Docs commands.</returns>
     public static IReadOnlyList<string[]> Commands(this StageOutcome failure) => PrintedAdvice.AllCommands(string.Join('\n', failure.Next));
 
     /// <summary>Runs the first printed command. It must succeed.</summary>
-    public static Task<LabRun> FollowAsync(this Lab lab, StageException failure, params string[] originalArgs) =>
-        lab.MustAsync(failure.Commands(originalArgs)[0]);
+    public static Task<LabRun> FollowAsync(this Lab lab, StageException failure) => lab.MustAsync(failure.Commands()[0]);
 
     public static Task<LabRun> FollowAsync(this Lab lab, StageOutcome failure) => lab.MustAsync(failure.Commands()[0]);
 

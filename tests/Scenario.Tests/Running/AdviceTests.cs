@@ -64,7 +64,7 @@ public sealed class AdviceTests : LabScenario
         var name = (await Lab.LoginAsync(ClusterUse.Smoke))!.CaParameter;
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "a slip", Type = "String", Overwrite = true });
         var refused = await ExpectRefusalAsync("not a PEM", Lab.StatusAsync);
-        Assert.Contains($"delete the SSM parameter {name}", refused.WayOut.Replace("<cluster>", Lab.Settings.ClusterName));
+        Assert.Contains($"delete the SSM parameter {name}", refused.Remedy.ToString().Replace("<cluster>", Lab.Settings.ClusterName));
 
         await aws.Ssm.DeleteParameterAsync(new() { Name = name });
         await Lab.FollowAsync(refused);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Quorum.Foundation;
 
 namespace Quorum.Scenarios.Running;
@@ -18,7 +19,7 @@ public sealed class UserShellTests : LabScenario
         var run = await Lab.RunAsync(arguments, new() { Columns = 80, Variables = { [ShellSyntax.Variable] = shell } });
 
         Assert.Contains($"{script} {command} {quoted.Replace("PAIRS", pairs)}", run.Output);
-        var stored = new ArtifactStore(Lab.Settings.ArtifactsFolder, new()).Load("ProvisionInfra")!;
-        Assert.Contains($$"""./build.sh {{command}} '{{pairs}};tags={"team":"a b"}'""", string.Concat(stored.Next));
+        var stored = JsonNode.Parse(File.ReadAllText(Lab.PathOf("artifacts/ProvisionInfra.json")))!;
+        Assert.Contains($$"""./build.sh {{command}} '{{pairs}};tags={"team":"a b"}'""", string.Concat(stored["next"]!.AsArray()));
     }
 }

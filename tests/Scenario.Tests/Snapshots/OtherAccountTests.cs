@@ -49,7 +49,7 @@ public sealed class OtherAccountTests : LabScenario
         var failure = await Record.ExceptionAsync(() => snapshots.EnsureAsync(Lab.SilentProgress, default));
 
         if (missing == "nothing") Assert.True((await snapshots.TakeAsync("manual", null, Lab.SilentProgress, default)).Complete);
-        else Assert.Matches(@"generate the policies .* with \./build\.sh Verify", Assert.IsType<StageException>(failure).WayOut);
+        else Assert.Matches(@"generate the policies .* with \./build\.sh Verify", Assert.IsType<StageException>(failure).Remedy.ToString());
     }
 
     [Fact]

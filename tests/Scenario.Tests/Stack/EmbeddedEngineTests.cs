@@ -88,7 +88,7 @@ public sealed class EmbeddedEngineTests : LabScenario
         await Lab.MustAsync("LocalUp");
         var stage = new ProvisionStage(Lab.Clock);
         var notProvisionedError = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
-        Assert.Equal("./build.sh ProvisionInfra", notProvisionedError.WayOut);
+        Assert.Equal("./build.sh ProvisionInfra", notProvisionedError.Remedy.ToString());
 
         await Lab.SetZonesAvailableAsync(isAvailable: false, "c");
         var (outcome, outputs, _) = await RunAsync();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
+using Quorum.Clients.Changes;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Resources;
@@ -198,7 +199,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     {
         File.WriteAllText(LockFile, File.ReadAllText(LockFile).Replace($"@{Dns.GetHostName()} ", "@elsewhere "));
         var parameters = lab.World.Get<ParameterStore>();
-        var record = parameters.Find(StackRecord.ParameterOf(lab.Settings))!;
+        var record = parameters.Find(lab.Settings.ParameterPath + RecordName.Stack)!;
         parameters.Put(record with { Kept = Regex.Replace(record.Kept, "(?<=\"(host|place)\":\")[^\"]*", "elsewhere") });
     });
 

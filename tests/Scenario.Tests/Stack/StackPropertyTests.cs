@@ -1,3 +1,4 @@
+using Quorum.Clients.Changes;
 using Quorum.Infra;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ssm;
@@ -102,7 +103,8 @@ public sealed class StackPropertyTests
             lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "role-task").Inputs.Remove("tags");
         }
 
-        void DeleteStackRecord() => lab.World.Do(() => lab.World.Get<ParameterStore>().Delete(StackRecord.ParameterOf(lab.Settings)));
+        void DeleteStackRecord() =>
+            lab.World.Do(() => lab.World.Get<ParameterStore>().Delete(lab.Settings.ParameterPath + RecordName.Stack));
 
         async Task<string> FailureAsync(string resource, Action bug)
         {

@@ -32,7 +32,7 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> log)
         }
 
         _chosenCount = requested.Count(test => choice.SkipReason(test) is null);
-        log($"running {Durations.Count(_chosenCount, "end-to-end test")}");
+        log($"running {Words.Count(_chosenCount, "end-to-end test")}");
         Write();
     }
 

@@ -17,7 +17,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
     public void RequireSuccess()
     {
         if (Count(TestOutcome.Failed) is > 0 and var failed)
-            throw new StageException($"{Durations.Count(failed, "test")} failed.", "their output is in artifacts/tests");
+            throw new StageException($"{Words.Count(failed, "test")} failed.", "their output is in artifacts/tests");
         if (Count(TestOutcome.Passed) == 0) throw new StageException("No test ran.", $"{Advice.To("Test")} runs the quick tests");
     }
 
@@ -25,7 +25,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
     public void RequireNoneSkipped()
     {
         if (Count(TestOutcome.Skipped) is > 0 and var skipped)
-            throw new StageException($"{Durations.Count(skipped, "test")} did not run.", "the lines that begin with Skipped say why");
+            throw new StageException($"{Words.Count(skipped, "test")} did not run.", "the lines that begin with Skipped say why");
     }
 
     /// <summary>Lists each reason for skipping tests, with the affected test classes. The most frequent reason comes first.</summary>
@@ -38,7 +38,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
         foreach (var tests in reasons)
         {
             var classes = tests.Select(test => test.Name.Split('.')[0]).Distinct().Order(StringComparer.Ordinal);
-            yield return $"Skipped {Durations.Count(tests.Count(), "test")}: {tests.Key}";
+            yield return $"Skipped {Words.Count(tests.Count(), "test")}: {tests.Key}";
             yield return $"  in {string.Join(", ", classes)}";
         }
     }

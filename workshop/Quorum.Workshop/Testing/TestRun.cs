@@ -10,7 +10,7 @@ namespace Quorum.Workshop.Testing;
 internal sealed class TestRun(string root, string label, Action<string> log)
 {
     /// <summary>The scenario test project. It runs one test at a time, so one process is started for each core.</summary>
-    public const string ScenarioProject = TestProjects.Scenarios;
+    public const string ScenarioProject = "Scenario.Tests";
 
     private const int MaxFailureLines = 60;
 
@@ -86,13 +86,12 @@ internal sealed class TestRun(string root, string label, Action<string> log)
 
     private List<TestProgram> Programs()
     {
-        var projectName = TestProjects.CurrentName(Project);
         var all = Directory.GetDirectories(Path.Combine(root, "tests"), "*.Tests")
             .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
             .Select(file => Path.GetFileNameWithoutExtension(file))
             .OrderBy(name => SlowestProjects.TakeWhile(slow => slow != name).Count()).ThenBy(name => name, StringComparer.Ordinal)
             .ToList();
-        var names = all.FindAll(name => name.Equals(projectName ?? name, StringComparison.OrdinalIgnoreCase));
+        var names = all.FindAll(name => name.Equals(Project ?? name, StringComparison.OrdinalIgnoreCase));
         if (names.Count == 0) throw new StageException($"No test project {Project} below tests.", $"choose among {Words.List(all)}");
 
         return names.ConvertAll(name => new TestProgram(root, name, Variables));

@@ -43,10 +43,6 @@ public sealed partial class AwsClients : IDisposable
     private IAmazonS3? _s3;
     private IAmazonKeyManagementService? _kms;
 
-    public AwsClients(QuorumSettings settings) : this(settings, SystemClock.Instance)
-    {
-    }
-
     internal AwsClients(QuorumSettings settings, IClock clock)
     {
         _settings = settings;

@@ -40,8 +40,6 @@ public sealed class ElasticsearchException(
     /// <summary>Method and path without the query, e.g. <c>GET /_cluster/health</c>.</summary>
     public string Call { get; } = call;
 
-    public Uri Node { get; } = node;
-
     public HttpStatusCode? Status { get; } = status;
 
     public string Type { get; } = type;

@@ -133,14 +133,13 @@ internal sealed record Deployed
         return new(rejectedPart, change.Before) { EarlierAttempts = [.. change.Attempts.SkipLast(1)] };
     }
 
-    /// <exception cref="StageException">A newer Quorum release deployed the cluster, and the user has not allowed an older
-    /// release.</exception>
-    public void RequireNoNewerRelease(QuorumSettings settings)
+    /// <summary>Refuses a cluster that a newer Quorum release has deployed, unless the user has allowed an older release.</summary>
+    public Problem? RefusalOfOlderRelease(QuorumSettings settings)
     {
         var newer = new[] { Stack, Nodes, Definitions }.Select(part => part?.Release).FirstOrDefault(QuorumRelease.IsNewer);
-        if (newer is null || settings.Consent.AllowsThisRun(OlderReleaseConsent)) return;
+        if (newer is null || settings.Consent.AllowsThisRun(OlderReleaseConsent)) return null;
 
-        throw new StageException(
+        return new(
             $"Nothing was changed, because cluster {settings.ClusterName} was deployed with Quorum {Version.Parse(newer)}, "
                 + $"and you are running the older Quorum {QuorumRelease.Current}. "
                 + $"Continuing would revert the changes of the newer release.",

@@ -23,10 +23,6 @@ internal sealed class OtherRun(StageContext context)
         return await AwsFailures.OrElse(_ => null, () => context.Store.HolderAsync(context.Clock.Now, cancellation));
     }
 
-    /// <summary>Waits until the lock is free, for at most <see cref="WaitTimeout"/>.</summary>
-    /// <returns>False if another run still holds the lock.</returns>
-    public ValueTask<bool> AwaitEndAsync(string holder, CancellationToken cancellation) => AwaitEndAsync(holder, WaitTimeout, cancellation);
-
     public ValueTask<bool> AwaitEndAsync(string holder, TimeSpan limit, CancellationToken cancellation)
     {
         var wait = new Wait($"{holder} to finish changing the cluster", limit, PollInterval, context.Clock);

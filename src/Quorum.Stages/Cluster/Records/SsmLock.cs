@@ -36,10 +36,6 @@ internal sealed class SsmLock(RecordStore records)
     public Task ReleaseAsync(LockOwner owner, CancellationToken cancellation) =>
         WriteIfAsync(current => current.Token == owner.Token, () => ReleasedValue, cancellation);
 
-    /// <summary>Releases the lock, whoever holds it.</summary>
-    public Task ForceReleaseAsync(CancellationToken cancellation) =>
-        WriteIfAsync(current => current.Token != ReleasedValue.Token, () => ReleasedValue, cancellation);
-
     public async Task<string?> HolderAsync(DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation)
     {
         var (current, _, _) = await ReadAsync(cancellation);

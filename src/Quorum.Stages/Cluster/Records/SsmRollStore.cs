@@ -82,16 +82,6 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     }
 
     /// <summary>
-    /// Deletes the SSM parameters that track the cluster's formation, rolls and deployments, and releases the cluster lock. Call this after
-    /// the cluster's data was deleted, so that a new cluster with the same name bootstraps from scratch.
-    /// </summary>
-    public async Task ForgetClusterAsync(CancellationToken cancellation)
-    {
-        await ForgetRecordsAsync(cancellation);
-        await _lock.ForceReleaseAsync(cancellation);
-    }
-
-    /// <summary>
     /// Deletes the SSM parameters that track the cluster's formation, rolls and deployments. The caller keeps the cluster lock.
     /// </summary>
     internal async Task ForgetRecordsAsync(CancellationToken cancellation)

@@ -41,14 +41,6 @@ public sealed record ClusterLogin(string User, string PasswordParameter, string 
     /// <summary>False for an application or a reader.</summary>
     internal bool IsOurs => User == LoginReader.Superuser || User.StartsWith("quorum-", StringComparison.Ordinal);
 
-    /// <summary>
-    /// A bash command for people, which checks the CA and reads the password from SSM when it runs. curl gets the password as a file, so
-    /// that it appears neither here nor in the shell's history or the list of processes.
-    /// </summary>
-    /// <param name="caFile">File with the CA's certificate, relative to the working directory.</param>
-    /// <param name="tunnel">Port on 127.0.0.1 that is forwarded to the node.</param>
-    public string Curl(Uri url, string caFile, string region, int tunnel) => Curl(url, caFile, region, tunnel, "aws");
-
     internal string Curl(Uri url, string caFile, string region, int tunnel, string aws)
     {
         var read =

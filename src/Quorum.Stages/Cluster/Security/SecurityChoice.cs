@@ -20,16 +20,23 @@ public sealed record SecurityFacts(bool Wanted, CloudKind Cloud, bool HasMateria
 /// </summary>
 public sealed record SecurityChoice(bool On, string Why)
 {
-    /// <exception cref="StageException">The choice is not possible.</exception>
-    public static SecurityChoice Decide(SecurityFacts facts) => facts switch
+    /// <summary>Refuses to switch TLS off on AWS, or for a cluster that has it.</summary>
+    internal static Problem? RefusalToSwitchOff(CloudKind cloud, bool hasMaterial) => (cloud, hasMaterial) switch
     {
-        { Cloud: CloudKind.Aws, Wanted: false } => throw new StageException(
+        (CloudKind.Aws, _) => new(
             "ClusterSecurity = off, but a cluster on AWS must use TLS and passwords.",
             "remove the ClusterSecurity parameter, or set it to on"),
-        { HasMaterial: true, Wanted: false } => throw new StageException(
+        (_, true) => new(
             "ClusterSecurity = off, but this cluster was formed with TLS and passwords.",
             $"keep this cluster: {Advice.Rerun.With("--cluster-security", "on")}\n"
                 + $"or delete it with all its data, because an existing cluster cannot switch TLS off: {Advice.Forget}"),
+        _ => null,
+    };
+
+    /// <exception cref="StageException">The choice is not possible.</exception>
+    public static SecurityChoice Decide(SecurityFacts facts) => facts switch
+    {
+        { Wanted: false } when RefusalToSwitchOff(facts.Cloud, facts.HasMaterial) is { } refusal => throw refusal.ToException(),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(
             $"The cluster has formed with TLS, but its certificates are gone from SSM: {facts.Path}/tls/state is missing. "

@@ -79,9 +79,6 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     internal string TrustLabel =>
         Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{PreviousCaRemovedSuffix}" : $"{Trust}";
 
-    /// <exception cref="StageException">The parameter cannot be read.</exception>
-    public static TlsState Parse(string text) => Parse(text, SecretNames.PathPlaceholder);
-
     /// <param name="path">The cluster's SSM path, for the error message.</param>
     internal static TlsState Parse(string text, string path)
     {

@@ -44,7 +44,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
         if (missing.Count == 0) return halt;
 
         var message = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halt.Message));
-        return new(message, MissingInstance.NextStepsOf(missing, halt.WayOut), halt);
+        return new(message, MissingInstance.NextStepsOf(missing, halt.Remedy.ToString()), halt);
     }
 
     private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)

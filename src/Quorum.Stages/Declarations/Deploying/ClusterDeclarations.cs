@@ -37,6 +37,9 @@ internal sealed class ClusterDeclarations(StageContext context)
         return settings.Kibana ? [.. declared.Select(DeclaredUsers.WithKibana)] : declared;
     }
 
+    /// <returns>Why <c>cluster/</c> cannot be read, or null if it can.</returns>
+    public static Problem? FindRefusal(QuorumSettings settings) => Problem.OfRefused(() => Read(settings));
+
     public bool DiffersFrom(Dictionary<string, string>? earlierHashes) =>
         !DeclarationsHistory.HashesOf(_declared).ToHashSet().SetEquals(earlierHashes ?? []);
 

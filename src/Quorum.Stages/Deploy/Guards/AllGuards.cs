@@ -94,7 +94,7 @@ internal static class AllGuards
         foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || guard.OnlyPredicts is null)))
         {
             if (await EvaluateAsync(guard, run with { Stage = stage }) is not { } problem) continue;
-            if (Problem.ToException([problem]) is { } refusal) throw refusal;
+            if (!problem.IsWarning) throw problem.ToException();
 
             run.Warnings.Add(problem);
         }

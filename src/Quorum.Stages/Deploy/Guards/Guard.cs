@@ -67,7 +67,8 @@ internal sealed record Guard(string Name, GuardPoint Stages, Func<GuardedRun, Ta
         return problem;
     });
 
-    /// <summary>Wraps a function that throws when a deployment is unsafe. The resulting guard returns that error as a problem.</summary>
+    /// <summary>Makes a guard of a stage's own code, which throws when a deployment is unsafe.</summary>
+    /// <remarks>Only a preview catches the refusal, because it must tell a refusal from a fact that it could not read.</remarks>
     public static Guard Of(string name, GuardPoint stages, Func<GuardedRun, Task> require) => new(name, stages, async run =>
     {
         try
@@ -75,7 +76,7 @@ internal sealed record Guard(string Name, GuardPoint Stages, Func<GuardedRun, Ta
             await require(run);
             return null;
         }
-        catch (StageException refusal) when (refusal.InnerException is not { IsPortFailure: true })
+        catch (StageException refusal) when (run.IsPreview && refusal.InnerException is not { IsPortFailure: true })
         {
             return Problem.Of(refusal);
         }

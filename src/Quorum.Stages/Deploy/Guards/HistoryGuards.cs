@@ -47,7 +47,7 @@ internal static class HistoryGuards
         return new(deployed, run.Settings);
     }
 
-    public static Problem? Evaluate(ReleaseFacts releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
+    public static Problem? Evaluate(ReleaseFacts releases) => releases.Deployed.RefusalOfOlderRelease(releases.Settings);
 
     /// <summary>
     /// Reads who holds the cluster's lock. For the Plan command, it also lists the commands that were left unfinished. <c>Deploy

@@ -20,7 +20,7 @@ internal static class NodeGuards
     /// <summary>
     /// Tests whether the ECS task execution role can access what the nodes need to start, such as the image and the secrets.
     /// </summary>
-    public static async Task<TaskPreconditions?> ReadPreconditionsAsync(GuardedRun run)
+    public static async Task<PreflightResult?> ReadPreconditionsAsync(GuardedRun run)
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
 
@@ -36,16 +36,20 @@ internal static class NodeGuards
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, httpClient, run.Context.Clock);
         var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
         var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);
-        var conditions = new TaskPreconditions(facts, skipped);
-        if (run.IsPreview && facts.RoleSession.Error is { } denied && Evaluate(conditions) is not null)
+        var conditions = Preflight.Run(facts, Preflight.BeforeTheRoll, skipped);
+        if (run.IsPreview && facts.RoleSession.Error is { } denied && conditions.Refusal is not null)
             throw new NotCheckedException(denied);
 
         return conditions;
     }
 
-    public static Problem? Evaluate(TaskPreconditions conditions) => Problem.Of(() => conditions.Require(new Progress<StageProgress>()));
+    public static Problem? Evaluate(PreflightResult conditions) => conditions.Refusal;
 
-    public static void AddNote(GuardedRun run, TaskPreconditions conditions) => run.Notes.Add(conditions.Require(run.Progress));
+    public static void AddNote(GuardedRun run, PreflightResult conditions)
+    {
+        conditions.Checks.ReportTo(run.Progress);
+        run.Notes.Add(conditions.Note);
+    }
 
     public static async Task<DiagnosedProblem?> ReadWhyNoMasterAsync(GuardedRun run) =>
         await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyNoMasterAsync(run.LoginUse, run.Cancellation) : null;
@@ -117,10 +121,4 @@ internal static class NodeGuards
 
     private static Problem? RefusalBeforeRoll(DiagnosedProblem problem) => Problem.Of(
         new StageException($"No slot was touched, because {problem}.", problem.Remedy) { IsHeldBySlot = problem.Name == "other-cluster" });
-
-    internal sealed record TaskPreconditions(VerifyFacts Facts, ImmutableHashSet<string> SkippedRules)
-    {
-        public KeyValuePair<string, string> Require(IProgress<StageProgress> progress) =>
-            Preflight.Require(Facts, Preflight.BeforeTheRoll, SkippedRules, progress);
-    }
 }

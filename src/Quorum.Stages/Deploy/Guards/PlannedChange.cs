@@ -42,8 +42,8 @@ internal sealed class PlannedChange(
             : Problem.Of(MissingPinError);
 
     public Problem? CheckSameStack() => Combine(
-        Problem.Of(() => before.Identity.RequireSameCluster(before.Owner)),
-        settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Identity.RequireSameStateLocation(before.StateLocation)) : null);
+        Problem.Of(before.Identity.RefusalOfOtherCluster(before.Owner)),
+        settings.Cloud == CloudKind.Aws ? Problem.Of(before.Identity.RefusalOfOtherLocation(before.StateLocation)) : null);
 
     /// <summary>
     /// Refuses a Pulumi update that would harm the cluster, for example by shrinking a volume. The update is predicted by comparing the
@@ -52,8 +52,8 @@ internal sealed class PlannedChange(
     public Problem? CheckUpdateIsSafe()
     {
         var refusal = Combine(
-            CheckSameStack() is null ? Problem.Of(RequireSafe) : null,
-            before.Outputs is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
+            CheckSameStack() is null ? Problem.OfRefused(RequireSafe) : null,
+            before.Outputs is { } present ? Problem.OfRefused(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
         return refusal is not null && refusal.Remedy.HasOption("--allow") ? WithProfileOverrideHint(refusal) : refusal;
     }
 

@@ -49,8 +49,8 @@ internal static class SecretGuards
     public static async Task<QuorumSettings?> SettingsIfTlsAsync(GuardedRun run) =>
         await run.ClusterAsync() is null || await run.Context.Store.ReadTlsAsync(run.Cancellation) is null ? null : run.Settings;
 
-    public static Problem? CheckTlsStaysOn(QuorumSettings settings) => Problem.Of(() =>
-        SecurityChoice.Decide(new(settings.Security == "on", settings.Cloud, HasMaterial: true, Formed: true, ImageHasSecurity: true)));
+    public static Problem? CheckTlsStaysOn(QuorumSettings settings) =>
+        settings.Security == "on" ? null : SecurityChoice.RefusalToSwitchOff(settings.Cloud, hasMaterial: true);
 
     public static async Task RequireHttpsAsync(GuardedRun run)
     {

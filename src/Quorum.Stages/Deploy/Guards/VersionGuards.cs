@@ -8,11 +8,11 @@ internal static class VersionGuards
 {
     public static async Task<VersionStep?> ReadStepAsync(GuardedRun run) => await run.Context.VersionCheck.ReadStepAsync(run.Cancellation);
 
-    public static Problem? Evaluate(VersionStep step) => Problem.Of(() => step.Require());
+    public static Problem? Evaluate(VersionStep step) => step.FindRefusal();
 
     public static void AddNote(GuardedRun run, VersionStep step)
     {
-        if (run.Stage != GuardPoint.Rolling) run.Notes.Add(step.Require());
+        if (run.Stage != GuardPoint.Rolling) run.Notes.Add(new("upgrade", step.Describe()));
     }
 
     public static async Task<UpgradeData?> ReadUpgradeDataAsync(GuardedRun run) =>
@@ -20,7 +20,7 @@ internal static class VersionGuards
             ? await run.Context.VersionCheck.ReadDataAsync(cluster, run.LoginUse, run.Cancellation)
             : null;
 
-    public static Problem? Evaluate(UpgradeData data) => Problem.Of(() => data.Require());
+    public static Problem? Evaluate(UpgradeData data) => data.FindRefusal();
 
-    public static void AddNote(GuardedRun run, UpgradeData data) => run.Notes.Add(new("Data before the upgrade", data.Require()));
+    public static void AddNote(GuardedRun run, UpgradeData data) => run.Notes.Add(new("Data before the upgrade", data.Describe()));
 }

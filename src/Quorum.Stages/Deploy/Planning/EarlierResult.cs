@@ -9,14 +9,10 @@ namespace Quorum.Pipeline;
 /// </summary>
 public static class EarlierResult
 {
-    public const string Parameter = ResultFile.Parameter;
-
     public static KeptPlan? OfPlan(string root, string? path) => ResultFile.Read(
         root,
         path,
         PlanJson.Default.KeptPlan,
         "Plan",
         plan => plan is { Tag: not null, Graph.ValueKind: JsonValueKind.Object or JsonValueKind.Array });
-
-    public static SmokeResult? OfSmoke(string root, string? path) => SmokeCommand.ReadResult(root, path);
 }

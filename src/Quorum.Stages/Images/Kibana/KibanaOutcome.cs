@@ -10,7 +10,7 @@ internal static class KibanaOutcome
     {
         if (kibana is null) return outcome;
 
-        var combined = outcome.With([.. kibana.Facts.Select(WithKibanaPrefix)]).Advising(kibana.Remedy);
+        var combined = outcome.With([.. kibana.Facts.Select(WithKibanaPrefix)]).Advising(kibana.Next);
         if (kibana.Result == StageResult.Unchanged) return combined;
 
         return combined with { Result = kibana.Result, Summary = $"{outcome.Summary}; Kibana: {kibana.Summary}" };

@@ -87,11 +87,7 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
         return released;
     }
 
-    /// <summary>Chooses the tags to release. Pure.</summary>
-    public static IReadOnlyList<string> Releasable(IEnumerable<ImageDetail> kept, IReadOnlyCollection<string> inUse) =>
-        Releasable(kept, inUse, cluster: null);
-
-    private static IReadOnlyList<string> Releasable(IEnumerable<ImageDetail> kept, IReadOnlyCollection<string> inUse, string? cluster) =>
+    internal static IReadOnlyList<string> Releasable(IEnumerable<ImageDetail> kept, IReadOnlyCollection<string> inUse, string? cluster) =>
     [
         .. kept.OrderByDescending(image => image.ImagePushedAt)
             .SelectMany(KeepTags, (image, tag) => (image.ImageDigest, Tag: tag))

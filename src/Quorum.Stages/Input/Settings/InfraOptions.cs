@@ -22,20 +22,6 @@ public static partial class InfraOptions
 
     internal static IEnumerable<string> Keys => All.Select(option => option.Key).Where(key => Setting.FindByKey(key) is null);
 
-    /// <summary>
-    /// Applies the pairs to settings that were created in code. Unlike <see cref="SettingsReader"/>, this method does not validate the
-    /// resulting settings.
-    /// </summary>
-    /// <exception cref="InputException">A pair is malformed, unknown or given twice.</exception>
-    public static QuorumSettings WithInfraOptions(this QuorumSettings settings, string? text)
-    {
-        var problems = new List<InputProblem>();
-        var changed = Apply(settings, text, problems);
-        if (problems.Count > 0) throw new InputException(problems);
-
-        return changed;
-    }
-
     /// <param name="text">The <c>key=value</c> pairs, separated by semicolons, spaces or commas. May be null or empty. A value can be a
     /// list, such as <c>allow=a+b</c>, <c>allow=a,b</c> or <c>allow=a b</c>.</param>
     internal static QuorumSettings Apply(QuorumSettings settings, string? text, List<InputProblem> problems)

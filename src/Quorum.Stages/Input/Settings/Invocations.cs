@@ -13,14 +13,6 @@ internal static class Invocations
         return Of(profiles.Count > 1 ? string.Join('+', profiles) : input.Profile, [.. input.Overrides.Select(Masked)]);
     }
 
-    /// <summary>Parses a command line without the build's list of targets and parameters, for callers that have only the words.</summary>
-    public static Invocation Of(string profile, IReadOnlyList<string> arguments)
-    {
-        var shape = GuessShape(arguments);
-        var values = new CommandLineReader(shape, arguments, problems: []).Read();
-        return Of(profile, values.Select(value => value.Normalized(shape)).ToList());
-    }
-
     private static Invocation Of(string profile, IReadOnlyList<GivenValue> values)
     {
         var targets = values.FirstOrDefault(value => value.Parameter.Name == BuildShape.Target)?.Items ?? [];
@@ -81,25 +73,4 @@ internal static class Invocations
         "allow" => new(option, [pair], OptionPropagation.Never),
         _ => new(option, [pair], OptionPropagation.Connection),
     };
-
-    /// <summary>Takes each unknown option for a switch if no value follows it, and each word that is no value for a target.</summary>
-    private static BuildShape GuessShape(IReadOnlyList<string> arguments)
-    {
-        List<BuildParameter> parameters =
-        [
-            new(BuildShape.Target, ParameterKind.Names),
-            new(InfraOptions.Parameter, ParameterKind.Pairs),
-            .. Setting.All.Select(setting => Parameter(setting.Parameter, isSwitch: setting.Format.Type == typeof(bool))),
-            .. from word in arguments.Index()
-               where word.Item.StartsWith('-')
-               let next = arguments.ElementAtOrDefault(word.Index + 1)
-               select Parameter(word.Item.TrimStart('-'), isSwitch: next is null || next.StartsWith('-')),
-        ];
-        var targets = arguments.Where((word, index) => !word.StartsWith('-') && !word.Contains('=') && !IsValue(word, index));
-        return new([.. targets.SelectMany(word => word.Split('+'))], parameters);
-
-        bool IsValue(string word, int index) => index > 0 && arguments[index - 1].StartsWith('-') && word is not [>= 'A' and <= 'Z', ..];
-
-        static BuildParameter Parameter(string name, bool isSwitch) => new(name, isSwitch ? ParameterKind.Switch : ParameterKind.Text);
-    }
 }

@@ -11,10 +11,7 @@ internal sealed class SettingFormat(string[] specWords)
 
     public string Name => specWords[0];
 
-    /// <summary>False if the setting's type is unknown, so that only Elasticsearch can validate the value.</summary>
-    public bool IsKnown => Format.Length > 0;
-
-    private string Format => Name switch
+    public string Format => Name switch
     {
         "logger.*" => "level",
         "slm.retention_schedule" => "cron",

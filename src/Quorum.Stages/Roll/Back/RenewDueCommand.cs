@@ -53,7 +53,7 @@ internal sealed record RenewDueCommand : Command
     private static async Task<IReadOnlyList<Change>> DisableRemovedPeopleAsync(CommandRun run, ProvisionedCluster cluster)
     {
         var unusable = CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.All(run.Settings))
-            ?? Problem.Of(() => ClusterDeclarations.Read(run.Settings));
+            ?? ClusterDeclarations.FindRefusal(run.Settings);
         if (unusable is not null)
         {
             run.Progress.Warn($"no login was disabled, because this checkout cannot be deployed: {unusable.What}");

@@ -48,12 +48,6 @@ public sealed class LiveProgress : IProgress<StageProgress>
     /// <summary>Whether the progress line is redrawn in place. False if the running command draws its own display.</summary>
     internal bool DrawsInPlace { get; init; } = true;
 
-    /// <summary>Runs the work and shows its progress on the console.</summary>
-    /// <param name="everything">True to show every item, not only the current one.</param>
-    public static Task<T> RunAsync<T>(
-        IAnsiConsole console, IClock clock, Func<IProgress<StageProgress>, Task<T>> work, bool everything = true) =>
-        new LiveProgress(console, clock, everything).ShowAsync(name: null, work);
-
     /// <param name="name">The name to print in periodic "still working" lines, or null to print no such lines.</param>
     internal async Task<T> ShowAsync<T>(string? name, Func<LiveProgress, Task<T>> work)
     {

@@ -17,21 +17,6 @@ internal sealed class RestoreComparison(
 
     private const int MaxAttempts = 3;
 
-    /// <summary>Returns true if the cluster has documents. Without documents, a restore drill has nothing to test.</summary>
-    public async Task<bool> HasDocumentsAsync(CancellationToken cancellation)
-    {
-        var choice = await DrillChoice.ReadAsync(client, cancellation);
-        return await choice.HasDataAsync(cancellation);
-    }
-
-    /// <summary>Runs the restore drill, and returns the result for the first tested index. Throws if the cluster has no data.</summary>
-    public async Task<Result> RunAsync(
-        string? requestedName, IProgress<StageProgress> progress, CancellationToken cancellation)
-    {
-        var results = await RunAllAsync(requestedName, allowsEmptyCluster: false, progress, cancellation);
-        return results[0];
-    }
-
     /// <param name="requestedName">The index or data stream to test, or null to let <see cref="DrillChoice"/> choose.</param>
     /// <param name="allowsEmptyCluster">True to return an empty result instead of failing if the cluster has no data.</param>
     /// <exception cref="StageException">There is nothing to restore, or a restored index differs.</exception>

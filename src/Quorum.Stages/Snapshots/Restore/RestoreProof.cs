@@ -16,10 +16,6 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     /// <summary>True when the index is known to differ from what the snapshot should hold.</summary>
     public bool Fails { get; init; }
 
-    public static Task<IReadOnlyList<RestoreProof>> ReadAsync(
-        ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        ReadAsync(client, plan, MaxDocuments, progress, cancellation);
-
     /// <summary>Verifies the indices that still exist. The caller must name the others.</summary>
     internal static Task<IReadOnlyList<RestoreProof>> ReadExistingAsync(
         ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation) =>

@@ -22,11 +22,6 @@ public sealed partial class RestoreSource
     /// </summary>
     private readonly (string From, string To)? _folderCopy;
 
-    /// <exception cref="StageException">The source is unknown, or the nodes may not read it.</exception>
-    public RestoreSource(string from, QuorumSettings settings) : this(from, settings, "--restore-from")
-    {
-    }
-
     /// <param name="option">The option that specified the source, for use in advice.</param>
     internal RestoreSource(string from, QuorumSettings settings, string option)
     {

@@ -45,7 +45,7 @@ internal sealed partial class ResultCheck(ElasticsearchClient client, Cancellati
 
         run.Output.Say($"Finished, except for the problems below: {outcome.Summary}");
         foreach (var warning in outcome.Facts.Where(fact => fact.Key == StageOutcome.Warning)) run.Progress.Warn(warning.Value);
-        throw createError(error.Message, error.Remedy.Then(outcome.Remedy));
+        throw createError(error.Message, error.Remedy.Then(outcome.Next));
     }
 
     /// <param name="expected">The indices that the command has brought.</param>

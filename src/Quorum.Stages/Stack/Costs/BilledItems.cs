@@ -14,9 +14,6 @@ public static partial class BilledItems
 {
     private const int FreeIops = 3000, FreeMiBPerSecond = 125, MetricsOfDetailedMonitoring = 7;
 
-    /// <summary>Formats the monthly cost, using the built-in price table for us-east-1.</summary>
-    public static string Render(ResourceGraph graph) => Bill.Render(graph, Prices.BuiltIn);
-
     internal static IReadOnlyList<BilledItem> Of(ResourceGraph graph)
     {
         var launchTemplates = graph.OfType("aws:autoscaling/group:Group").Select(graph.TemplateOf).ToList();

@@ -22,26 +22,12 @@ public sealed partial record StackLock(string User, string Host, int Pid, DateTi
                 : null)),
     ];
 
-    /// <summary>
-    /// Returns true if every lock belongs to an exited process of this user on this machine. Returns false if the holder of any lock cannot
-    /// be parsed.
-    /// </summary>
-    public static bool AreAllOwnAndStale(string message)
-    {
-        var (user, host, _, _) = OfThisProcess(since: null);
-        var own = FindAll(message).Count(held => held.IsOwnAndStale(user, host, Processes.IsAlive));
-        return own > 0 && message.Contains($"locked by {own} lock(s)", StringComparison.Ordinal);
-    }
-
     internal static StackLock OfThisProcess(DateTimeOffset? since)
     {
         // Use the same user and host names as Pulumi. Environment.MachineName would cut the host name at the first dot.
         var user = OperatingSystem.IsWindows() ? $@"{Environment.UserDomainName}\{Environment.UserName}" : Environment.UserName;
         return new(user, Dns.GetHostName(), Environment.ProcessId, since);
     }
-
-    /// <summary>Returns true if this user created the lock on this machine, and its process is no longer running.</summary>
-    public bool IsOwnAndStale(string user, string host, Func<int, bool> isAlive) => User == user && Host == host && !isAlive(Pid);
 
     public override string ToString() => $"{User}@{Host} (pid {Pid}){(Since is { } since ? $" since {since:u}" : "")}";
 

@@ -100,10 +100,6 @@ public static class DriftGuard
             name.EndsWith("-group", StringComparison.Ordinal) && names.Contains($"{name[..^"-group".Length]}{VolumeSuffix}");
     }
 
-    /// <summary>URNs of the guarded resources that a person named.</summary>
-    public static IEnumerable<string> Named(IEnumerable<PlannedStep> resources, IReadOnlyCollection<string> allowed) =>
-        resources.Where(each => Why(each) is not null && allowed.Contains(each.Name)).Select(each => each.Urn).Distinct();
-
     /// <summary>The name by which a person gives up a slot's volume.</summary>
     public static string VolumeOf(string slot) => slot + VolumeSuffix;
 

@@ -100,7 +100,7 @@ public sealed class BastionLookupTests
         await _lookup.AwaitAsync(first: false, progress, default);
         Assert.Empty(_said);
         var late = await Assert.ThrowsAsync<StageException>(() => _lookup.AwaitAsync(first: true, progress, default));
-        Assert.Contains("quorum-test-bastion", late.WayOut);
+        Assert.Contains("quorum-test-bastion", late.Remedy.ToString());
         Assert.Equal("waiting for its SSM agent, at most 5 minutes", Assert.Single(_said));
         _online.Add("i-bastion");
         await _lookup.AwaitAsync(first: true, progress, default);
@@ -119,7 +119,7 @@ public sealed class BastionLookupTests
         var late = await Assert.ThrowsAsync<StageException>(() => lookup.AwaitAsync(first: true, new Progress<StageProgress>(), default));
 
         Assert.Contains("quorum-test-bastion says Failed: more than your current vCPU limit", late.Message);
-        Assert.Contains("Service Quotas", late.WayOut);
+        Assert.Contains("Service Quotas", late.Remedy.ToString());
     }
 
     private static Instance Machine(string id, string zone, string? slot = null) => new()

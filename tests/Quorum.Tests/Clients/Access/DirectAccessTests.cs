@@ -63,7 +63,8 @@ public sealed class DirectAccessTests
     [InlineData("not a certificate")]
     [InlineData("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----")]
     public void Ca_NotACertificate_IsRefusedWithAWayOut(string pem) =>
-        Assert.Contains("ca-certificate", Assert.Throws<StageException>(() => DirectAccess.Create(pem, null, new Redaction())).WayOut);
+        Assert.Contains(
+            "ca-certificate", Assert.Throws<StageException>(() => DirectAccess.Create(pem, null, new Redaction())).Remedy.ToString());
 
     [Theory]
     [InlineData("POST")]

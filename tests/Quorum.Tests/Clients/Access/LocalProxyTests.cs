@@ -62,7 +62,7 @@ public sealed class LocalProxyTests
         taken.Start();
         using var http = new HttpMessageInvoker(new SocketsHttpHandler());
         using var proxy = new LocalProxy(http, [ScriptedNode.Nobody()], ((IPEndPoint)taken.LocalEndpoint).Port);
-        Assert.Contains("--connect-port", Assert.Throws<StageException>(proxy.Start).WayOut);
+        Assert.Contains("--connect-port", Assert.Throws<StageException>(proxy.Start).Remedy.ToString());
     }
 
     /// <summary>A proxy on a free port that ends with the test, as with Ctrl+C.</summary>

@@ -232,7 +232,7 @@ public sealed class SsmAccessTests : IDisposable
         using var node = new ScriptedNode(200, Answers.Root);
         var e = await Assert.ThrowsAsync<StageException>(() => Client(node).RootAsync(default));
         Assert.Contains("AWS refused the SSM command (AWS-RunShellScript): AccessDeniedException: no", e.Message);
-        Assert.Contains("ProvisionInfra", e.WayOut);
+        Assert.Contains("ProvisionInfra", e.Remedy.ToString());
     }
 
     [Fact]
@@ -270,7 +270,7 @@ public sealed class SsmAccessTests : IDisposable
         {
             var client = Client(node);
             await Assert.ThrowsAsync<ElasticsearchException>(() => client.RootAsync(default));
-            await IndexDigest.ReadAsync(client, "i", default);
+            await client.DigestAsync("i");
         });
         Assert.StartsWith("from POST /i/_refresh", digest.Reason);
     }
@@ -287,8 +287,8 @@ public sealed class SsmAccessTests : IDisposable
         using var node = new ScriptedNode(
             request => new(200, request.Path.Contains("/i/_search") ? page : """{"count":3,"hits":{"hits":[]}}"""));
         using var direct = new HttpMessageInvoker(DirectAccess.Create(null, null, new()));
-        var digest = await IndexDigest.ReadAsync(new(direct, [node.Address], Slow), "i", default);
-        Assert.Equal((3, digest), (digest.Count, await IndexDigest.ReadAsync(Client(node), "i", default)));
+        var digest = await new ElasticsearchClient(direct, [node.Address], Slow).DigestAsync("i");
+        Assert.Equal((3, digest), (digest.Count, await Client(node).DigestAsync("i")));
         Assert.Equal(2, _bastion.Commands.Count);
     }
 

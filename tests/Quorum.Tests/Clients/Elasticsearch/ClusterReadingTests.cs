@@ -209,7 +209,7 @@ public sealed class ClusterReadingTests : IDisposable
         _answers["/_cluster/state/master_node,nodes"] = NodeWith();
         _answers["/_cluster/state/master_node,nodes,routing_table"] = State(1, state: "UNASSIGNED");
 
-        var view = await _client.BriefLocalViewAsync(default);
+        var view = (await _client.BriefLocalViewAsync(needsNames: _ => true, default))!;
 
         Assert.Equal(("es-a1", red), (Assert.Single(view.Nodes), view.RedShards.Count));
     }

@@ -65,8 +65,11 @@ public sealed class ElasticsearchClientTests : IDisposable
     }
 
     [Fact]
-    public async Task InSync_AssignedCopies_AreMatchedByAllocation() =>
-        Assert.Equal(["idA"], Assert.Single((await Client(200, Answers.InSync).LayoutAsync(null, default)).InSync).NodeIds);
+    public async Task InSync_AssignedCopies_AreMatchedByAllocation()
+    {
+        var (layout, _) = await Client(200, Answers.InSync).LatestLayoutAsync(null, default);
+        Assert.Equal(["idA"], Assert.Single(layout.InSync).NodeIds);
+    }
 
     [Theory]
     [InlineData("cluster.routing.allocation.enable", "primaries")]

@@ -15,7 +15,7 @@ public sealed class PendingTaskTests
         using var node = new ScriptedNode(request => request.Path == "/_cluster/health" ? new(200, health) : new(403, Refusal));
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
 
-        var tasks = await new ElasticsearchClient(http, [node.Address], LongTimeouts.Client).PendingTasksAsync(default);
+        var tasks = await new ElasticsearchClient(http, [node.Address], LongTimeouts.Client).OldestPendingTaskAsync(default);
 
         Assert.Equal(expected, tasks.Select(task => $"{task.Source}: {task.InQueue.TotalSeconds} s").SingleOrDefault());
     }

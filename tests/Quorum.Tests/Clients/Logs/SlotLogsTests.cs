@@ -52,7 +52,7 @@ public sealed class SlotLogsTests
     {
         var failed = await Assert.ThrowsAsync<StageException>(() => Logs().LastAsync(null, 2, default));
         Assert.Contains("/quorum/q/elasticsearch", failed.Message);
-        Assert.Contains("logs:FilterLogEvents", failed.WayOut);
+        Assert.Contains("logs:FilterLogEvents", failed.Remedy.ToString());
     }
 
     private FilteredLogEvent Line(int second, string stream, string text) =>

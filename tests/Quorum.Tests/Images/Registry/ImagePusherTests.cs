@@ -130,7 +130,7 @@ public sealed class ImagePusherTests
 
         Assert.Equal(attempts, pushes);
         Assert.Contains(message, error.Message);
-        Assert.Contains(wayOut, error.WayOut);
+        Assert.Contains(wayOut, error.Remedy.ToString());
         Assert.DoesNotContain("secret-", error.ToString());
     }
 

@@ -43,7 +43,8 @@ public sealed class LifecyclePolicyTests
             var keep = LifecyclePolicy.KeepTag(image.ImageTags.First(tag => tag.StartsWith(ContentTag.Prefix, StringComparison.Ordinal)));
             if (!image.ImageTags.Contains(keep)) image.ImageTags.Add(keep);
             string[] inUse = [.. new[] { Running, Rollback, image.ImageDigest }.OfType<string>()];
-            foreach (var tag in ImageRetention.Releasable(images.Where(Kept), inUse)) images.ForEach(other => other.ImageTags.Remove(tag));
+            foreach (var tag in ImageRetention.Releasable(images.Where(Kept), inUse, cluster: null))
+                images.ForEach(other => other.ImageTags.Remove(tag));
             if (succeeds && Running != image.ImageDigest) (Rollback, Running) = (Running, image.ImageDigest);
         }
 
@@ -144,7 +145,7 @@ public sealed class LifecyclePolicyTests
             ImagePushedAt = new DateTime(2026, 1, number),
         });
 
-        Assert.Equal(["keep-quorum-4", "keep-quorum-2", "keep-quorum-1"], ImageRetention.Releasable(kept, ["sha256:3"]));
+        Assert.Equal(["keep-quorum-4", "keep-quorum-2", "keep-quorum-1"], ImageRetention.Releasable(kept, ["sha256:3"], cluster: null));
     }
 
     [Fact]

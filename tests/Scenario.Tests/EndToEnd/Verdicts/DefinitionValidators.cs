@@ -92,7 +92,7 @@ internal sealed class DefinitionValidators(
     public bool CannotValidate(string setting)
     {
         var format = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
-        return format is null ? KnownSettings.For(version.Major, version.Minor).MatchesOnlyModulePattern(setting) : !format.IsKnown;
+        return format is null ? KnownSettings.For(version.Major, version.Minor).MatchesOnlyModulePattern(setting) : format.Format == "";
     }
 
     public async Task<string?> ValidateBeforeRollAsync(ChangeSet changes)

@@ -128,19 +128,6 @@ public sealed partial class ElasticsearchClient
             ];
     }
 
-    /// <returns>For a user who may not see the queue, such as the pipeline's own, only the task that has waited longest.</returns>
-    public async Task<IReadOnlyList<PendingTask>> PendingTasksAsync(CancellationToken cancellation)
-    {
-        var wire = await GetAsync<JsonObject>("/_cluster/pending_tasks", cancellation, default, HttpStatusCode.Forbidden);
-        if (wire["error"] is not null) return await OldestPendingTaskAsync(cancellation);
-
-        return
-        [
-            .. (wire["tasks"] as JsonArray ?? []).Select(task => new PendingTask(
-                (string?)task!["source"] ?? "", TimeSpan.FromMilliseconds((long?)task["time_in_queue_millis"] ?? 0))),
-        ];
-    }
-
     /// <returns>Null before 8.7.</returns>
     public async Task<HealthReport?> HealthReportAsync(CancellationToken cancellation)
     {
@@ -187,10 +174,6 @@ public sealed partial class ElasticsearchClient
 
     public async Task<LocalView> LocalViewAsync(CancellationToken cancellation) =>
         View(await GetAsync<WireView>(WholeViewPath, cancellation));
-
-    /// <summary>Like <see cref="LocalViewAsync"/>, but it reads the routing table only when the node calls the cluster red.</summary>
-    public async Task<LocalView> BriefLocalViewAsync(CancellationToken cancellation) =>
-        (await BriefLocalViewAsync(needsNames: _ => true, cancellation))!;
 
     /// <param name="needsNames">Whether to read the names of the nodes, given their number.</param>
     /// <returns>Null when the node has a master and every primary, and the names are not needed.</returns>

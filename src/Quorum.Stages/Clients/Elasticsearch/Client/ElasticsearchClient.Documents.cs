@@ -58,12 +58,6 @@ public sealed partial class ElasticsearchClient
         ];
     }
 
-    public Task CreateIndexAsync(string index, int shards, int replicas, CancellationToken cancellation)
-    {
-        var settings = new JsonObject { ["index.number_of_shards"] = shards, ["index.number_of_replicas"] = replicas };
-        return ChangeAsync(HttpMethod.Put, $"/{Escape(index)}", new JsonObject { ["settings"] = settings }, cancellation, PrimaryStartTime);
-    }
-
     /// <summary>Deletes the index if it exists.</summary>
     public Task DeleteIndexAsync(string index, CancellationToken cancellation) => DeleteAsync($"/{Escape(index)}", cancellation);
 
@@ -91,10 +85,6 @@ public sealed partial class ElasticsearchClient
             ReadsItself = [PartialResponse.Shards],
         },
         cancellation);
-
-    /// <summary>Deletes the document if it exists.</summary>
-    public Task DeleteDocumentAsync(string index, string id, CancellationToken cancellation) =>
-        DeleteDocumentAsync(index, id, refresh: false, cancellation);
 
     internal Task DeleteDocumentAsync(string index, string id, bool refresh, CancellationToken cancellation) =>
         DeleteAsync($"/{Escape(index)}/_doc/{Escape(id)}{Refresh(refresh)}", cancellation);

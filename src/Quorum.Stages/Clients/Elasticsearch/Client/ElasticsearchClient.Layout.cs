@@ -63,10 +63,6 @@ public sealed partial class ElasticsearchClient
     public async Task<Coordination> CoordinationAsync(CancellationToken cancellation) =>
         ToCoordination(await GetAsync<WireState>($"/_cluster/state/metadata?filter_path={VotingFields}", cancellation));
 
-    /// <param name="known">The previous result. It is returned again if the cluster state has not changed.</param>
-    public async Task<ClusterLayout> LayoutAsync(ClusterLayout? known, CancellationToken cancellation) =>
-        (await LatestLayoutAsync(known, cancellation)).Layout;
-
     /// <returns>The shard layout, and the node that responded. From Elasticsearch 9.2 on, a node responds from its own cluster state
     /// without contacting the master.</returns>
     internal async Task<(ClusterLayout Layout, Uri Node)> LatestLayoutAsync(

@@ -12,10 +12,6 @@ public sealed partial class ElasticsearchClient
     private const string IlmProgressPath = $"/_cluster/state/metadata?filter_path={IndexPath}.rollover_info.*.time"
         + $",{IndexPath}.ilm.phase,{IndexPath}.ilm.action,{IndexPath}.ilm.creation_date";
 
-    /// <returns>Managed indices with their present step; null when there is no index lifecycle management.</returns>
-    public async Task<IReadOnlyList<IlmStep>?> IlmStepsAsync(CancellationToken cancellation) =>
-        await IlmModeAsync(cancellation) is null ? null : (await LayoutAsync(known: null, cancellation)).IlmSteps;
-
     /// <returns><c>RUNNING</c>, <c>STOPPING</c> or <c>STOPPED</c>, or null if the cluster has no ILM.</returns>
     internal async Task<string?> IlmModeAsync(CancellationToken cancellation) =>
         (await GetIfKnownAsync<JsonObject>("/_ilm/status", cancellation))?["operation_mode"]?.ToString();

@@ -13,10 +13,6 @@ public sealed partial class ElasticsearchClient
 
     private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Reads every document of an index, page by page, from one consistent view.</summary>
-    public IAsyncEnumerable<FoundDocument> AllDocumentsAsync(string index, int pageSize, CancellationToken cancellation) =>
-        ScrollAsync(new(index), pageSize, int.MaxValue, cancellation).SelectMany(page => page);
-
     /// <param name="consume">Consumes the pages of one scroll. If a page is too large or a shard relocates, the scroll must
     /// restart, and this callback is called again with all documents from the beginning.</param>
     internal async Task<T> ReadDocumentsAsync<T>(

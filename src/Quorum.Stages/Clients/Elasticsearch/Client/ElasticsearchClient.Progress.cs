@@ -16,13 +16,6 @@ public sealed partial class ElasticsearchClient
     private const string RecoveriesPath =
         "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,shard,bytes,bytes_recovered,translog_ops_recovered,target_node";
 
-    /// <returns>Number of snapshots being taken now.</returns>
-    public async Task<int> SnapshotsUnderWayAsync(CancellationToken cancellation) => (await RunningSnapshotsAsync(cancellation)).Count;
-
-    /// <summary>Returns the bytes that the running recoveries have copied, by index.</summary>
-    public async Task<ILookup<string, long>> RecoveredBytesAsync(CancellationToken cancellation) =>
-        (await RecoveriesAsync(cancellation)).ToLookup(each => each.Index, each => each.BytesRecovered);
-
     internal async Task<IReadOnlyList<RunningSnapshot>> RunningSnapshotsAsync(CancellationToken cancellation)
     {
         var response = await GetAsync<WireCustoms>(RunningSnapshotsPath, cancellation);

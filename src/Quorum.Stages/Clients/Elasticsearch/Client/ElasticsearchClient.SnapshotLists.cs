@@ -21,9 +21,6 @@ public sealed partial class ElasticsearchClient
     /// </summary>
     private bool _alwaysListsIndices;
 
-    public Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, CancellationToken cancellation) =>
-        SnapshotsAsync(repository, AllSnapshots, cancellation);
-
     /// <param name="name">The snapshot name. The result is empty if no such snapshot exists.</param>
     internal async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, string name, CancellationToken cancellation) =>
         await NewestFirstAsync<WireSnapshot>(repository, name, withIndices: true, cancellation)

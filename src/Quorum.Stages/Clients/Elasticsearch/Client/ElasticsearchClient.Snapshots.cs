@@ -63,13 +63,6 @@ public sealed partial class ElasticsearchClient
     public async Task<string?> SlmStatusAsync(CancellationToken cancellation) =>
         (string?)(await GetIfKnownAsync<JsonObject>("/_slm/status", cancellation))?["operation_mode"];
 
-    /// <returns>Null when there is no such policy, or no snapshot lifecycle management (look at <see cref="SlmStatusAsync"/>).</returns>
-    public async Task<SlmPolicyInfo?> SlmPolicyAsync(string id, CancellationToken cancellation)
-    {
-        var found = await GetIfKnownAsync<JsonObject>($"/_slm/policy/{Escape(id)}", cancellation);
-        return PolicyOf(id, found?[id]);
-    }
-
     internal async Task<IReadOnlyList<SlmPolicyInfo>> SlmPoliciesAsync(CancellationToken cancellation)
     {
         var all = await GetIfKnownAsync<JsonObject>("/_slm/policy", cancellation) ?? [];

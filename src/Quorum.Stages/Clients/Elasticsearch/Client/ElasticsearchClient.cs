@@ -96,7 +96,7 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Changes something. Doing it twice is the same as doing it once, so it may be repeated.</summary>
-    private Task ChangeAsync(
+    internal Task ChangeAsync(
         HttpMethod method, string path, JsonObject? body, CancellationToken cancellation, TimeSpan waits = default,
         params IReadOnlyList<HttpStatusCode> accepts) =>
         _transport.SendAsync(new ElasticsearchCall(method, path) { Body = Json(body), Waits = waits, Accepts = accepts }, cancellation);

@@ -3,7 +3,7 @@ using Quorum.Input.Settings;
 using Quorum.Reporting;
 using Quorum.Reports;
 
-namespace Quorum.Tests.Reports;
+namespace Build.Tests.Workflows;
 
 public sealed class WorkflowInputsTests
 {
@@ -61,13 +61,14 @@ public sealed class WorkflowInputsTests
 
     private string Render(string commandLine, StageResult result, string advice, StopReason? stop = null)
     {
-        Invocation.Current = Invocations.Of("prod", commandLine.Split(' '));
+        if (!commandLine.Contains("--profile")) commandLine += " --profile prod";
+        Invocation.Current = Invocations.Of(TestInput.Read(commandLine));
         var report = new RunReport
         {
             ClusterName = "search",
             Profile = "prod",
             At = default,
-            Stages = [new("RollService", result, "", [], default, default, [advice])],
+            Stages = [new("RollService", result, "", [], default, default, advice)],
         };
         if (stop is { } reason) report = report with { Subject = report.Subject with { Stop = reason } };
 

@@ -1,0 +1,54 @@
+using System.Text.Json.Nodes;
+using Quorum.Cluster;
+using Quorum.Cluster.Records;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Logs;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Settings;
+using Quorum.Snapshots;
+
+namespace Quorum.Testing;
+
+/// <summary>Steps that many tests need, and that no command takes.</summary>
+internal static class Shortcuts
+{
+    /// <summary>Applies <c>--infra-options</c> to settings that were created in code. The result is not validated.</summary>
+    public static QuorumSettings WithInfraOptions(this QuorumSettings settings, string? text)
+    {
+        var problems = new List<InputProblem>();
+        var changed = InfraOptions.Apply(settings, text, problems);
+        if (problems.Count > 0) throw new InputException(problems);
+
+        return changed;
+    }
+
+    public static Task CreateIndexAsync(
+        this ElasticsearchClient client, string index, int shards, int replicas, CancellationToken cancellation)
+    {
+        var settings = new JsonObject { ["index.number_of_shards"] = shards, ["index.number_of_replicas"] = replicas };
+        var body = new JsonObject { ["settings"] = settings };
+        var path = $"/{Uri.EscapeDataString(index)}";
+        return client.ChangeAsync(HttpMethod.Put, path, body, cancellation, ElasticsearchClient.PrimaryStartTime);
+    }
+
+    public static Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
+        this ElasticsearchClient client, string repository, CancellationToken cancellation) =>
+        client.SnapshotsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
+
+    public static Task<IndexDigest> DigestAsync(this ElasticsearchClient client, string index) =>
+        IndexDigest.ReadUpToAsync(client, index, IndexDigest.MostDocuments, default);
+
+    /// <param name="slot">Null for all slots.</param>
+    public static Task<IReadOnlyList<LogLine>> LogsAsync(this ProvisionedCluster cluster, string? slot, CancellationToken cancellation) =>
+        new ClusterLogs(cluster.Context, cluster.Infra).ReadLastLinesAsync(slot, ClusterLogs.DefaultLineCount, cancellation);
+
+    /// <summary>Frees the lock, whoever holds it, by taking it at a time when every lock has expired.</summary>
+    public static async Task ForceReleaseAsync(this SsmLock clusterLock, CancellationToken cancellation)
+    {
+        var breaker = new LockOwner("a test", Guid.NewGuid().ToString());
+        await clusterLock.AcquireAsync(breaker, DateTimeOffset.UnixEpoch.AddYears(1000), TimeSpan.Zero, cancellation);
+        await clusterLock.ReleaseAsync(breaker, cancellation);
+    }
+}
