@@ -70,8 +70,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
                 + $"confirm the restore: {session.Run.Settings.Consent.CommandWithConfirm}");
     }
 
-    /// <inheritdoc cref="RestoreSession.MigrateLegacyRepairsAsync"/>
-    public Task MigrateLegacyRepairsAsync() => session.MigrateLegacyRepairsAsync(store);
+    /// <inheritdoc cref="RepairStore.SaveConvertedAsync"/>
+    public Task SaveConvertedRepairsAsync() => store.SaveConvertedAsync(Cancellation);
 
     public async Task RunAsync()
     {

@@ -85,7 +85,7 @@ internal sealed record RestoreDataCommand(
             inPlace.RequireConfirmed(Confirm);
             plans?.RequireConfirmed(Confirm, run.Settings.Consent);
             RequireRenamedAllowed(inPlace, plans, run.Settings.Consent);
-            await inPlace.MigrateLegacyRepairsAsync();
+            await inPlace.SaveConvertedRepairsAsync();
             if (plans is null) return await FinishAsync(session, inPlace, plans, await RepairOnlyAsync(session, inPlace));
 
             var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>

@@ -247,16 +247,6 @@ internal sealed class RestoreSession
     }
 
     /// <summary>
-    /// Moves the list of unfinished shard repairs to its own SSM parameter. Earlier Quorum releases stored that list together with the
-    /// unfinished restores. Call this before saving any progress.
-    /// </summary>
-    public async Task MigrateLegacyRepairsAsync(RepairStore repairs)
-    {
-        if (await repairs.MigrateLegacyRepairsAsync(Cancellation)) await WriteAsync(_storedRecords! with { Refilling = [] });
-        if (Record is not null) Record = Record with { Refilling = [] };
-    }
-
-    /// <summary>
     /// Returns the persistent settings that a global state must not replace: those that decide where shards may go, and the one that says
     /// why ILM is stopped. If the cluster has live data, they include the retentions of data streams, because nothing can pause those.
     /// </summary>

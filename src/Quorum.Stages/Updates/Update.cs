@@ -12,21 +12,9 @@ namespace Quorum.Updates;
 /// next to the build's executable.</param>
 internal sealed partial class Update(string root, string? packagedFolder = null)
 {
-    /// <summary>The Quorum release that is assumed to have created a repository that has no template lock file.</summary>
-    private static readonly Version ReleaseWithoutLockFile = new(1, 0, 0);
-
     private readonly string _templateFolder = packagedFolder ?? Path.Combine(AppContext.BaseDirectory, "template");
 
     private string PackagedLockFile => Path.Combine(_templateFolder, "template.lock.json");
-
-    /// <summary>The template lock file to use for repositories that were created before Quorum wrote such a file.</summary>
-    private string FallbackLockFile => Path.Combine(_templateFolder, "first.lock.json");
-
-    /// <summary>
-    /// The file with the GitHub workflows that early Quorum releases generated. Update uses them as the merge base for a team's edited
-    /// workflows, because those releases saved no unedited copy in the team's repository.
-    /// </summary>
-    private string FallbackWorkflowsFile => Path.Combine(_templateFolder, "first-workflows.lock.json");
 
     private string RepositoryLockFile => PathOf(TemplateLock.RelativePath);
 
@@ -76,12 +64,11 @@ internal sealed partial class Update(string root, string? packagedFolder = null)
         }
 
         var newTemplate = TemplateLock.Read(PackagedLockFile);
-        var oldTemplate = TemplateLock.Read(File.Exists(RepositoryLockFile) ? RepositoryLockFile : FallbackLockFile);
-        var release = File.Exists(RepositoryLockFile) ? oldTemplate.Release() : ReleaseWithoutLockFile;
+        var (oldTemplate, oldWorkflows, release) = RepositoryTemplate.Read(RepositoryLockFile, _templateFolder);
         var workflows = new CallerWorkflows(root)
         {
             AddsProductionGate = release < ProductionGate.IntroducedIn,
-            TemplateVersion = oldTemplate.Files.Keys.Any(TemplateLock.IsWorkflow) ? oldTemplate : TemplateLock.Read(FallbackWorkflowsFile),
+            TemplateVersion = oldWorkflows,
         };
         List<FileEdit> edits = [.. TemplateEdits(oldTemplate, newTemplate), .. workflows.Edits(newTemplate)];
 

@@ -4,6 +4,8 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Build.Tests.Documents;
 using Quorum.Certificates;
+using Quorum.Clients.Changes;
+using Quorum.Pipeline;
 using Quorum.Rollout;
 
 namespace Build.Tests.Workflows;
@@ -157,6 +159,10 @@ public sealed class ReleasedStateTests
 
         Assert.All(await lab.InstancesAsync("running"), instance => Assert.Null(instance.InstanceLifecycle));
         Assert.Equal(revisions, Lab.Revisions(await lab.TasksAsync()));
+
+        // The first deployment has converted the record, and the second one reads the result.
+        await build.RunAsync("Deploy");
+        Assert.Equal(revisions, Lab.Revisions(await lab.TasksAsync()));
         Assert.Equal(BookCount, await (await lab.ClientAsync()).CountAsync(Index, default));
     }
 
@@ -177,6 +183,9 @@ public sealed class ReleasedStateTests
 
         await build.RunAsync("Rollback");
         await build.RunAsync("Deploy");
+        await build.RunAsync("Deploy");
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        Assert.Equal("none", await context.Records.ReadAsync(RecordName.DeployedCommit, default));
 
         var settings = await lab.SendAsync("GET", "/_nodes/settings?flat_settings=true");
         Assert.DoesNotContain(buffer, settings);

@@ -34,11 +34,8 @@ internal static class CheckoutProperties
     }
 
     /// <summary>Plants a bug by deleting the deployment records that the guards read.</summary>
-    public static void DeleteDeploymentRecords(Lab lab) => lab.World.Do(() =>
-    {
-        foreach (var record in (string[])[RecordName.Deployed, RecordName.DeployedCommit])
-            lab.World.Get<ParameterStore>().Delete(lab.Settings.ParameterPath + record);
-    });
+    public static void DeleteDeploymentRecords(Lab lab) => lab.World.Do(
+        () => lab.World.Get<ParameterStore>().Delete(lab.Settings.ParameterPath + RecordName.Deployed));
 
     /// <summary>Runs each history in its own lab, with a test variant that the random seed selects.</summary>
     /// <param name="run">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>

@@ -257,9 +257,9 @@ public sealed class OnCallTests : LabScenario
         graph["resources"]!.AsArray().RemoveAll(resource => $"{resource!["name"]}" == alarm.Name);
         AppliedGraph.Save(Lab.Settings, new(graph.ToJsonString(), null));
         var parameters = Lab.World.Get<ParameterStore>();
-        var commit = parameters.Find(Lab.Settings.ParameterPath + RecordName.DeployedCommit)!;
+        var record = parameters.Find(Lab.Settings.ParameterPath + RecordName.Deployed)!;
         Lab.World.Do(() => Lab.World.Get<Provider>().Remove(alarm));
-        Lab.World.Do(() => parameters.Put(commit with { Kept = Team.Head }));
+        Lab.World.Do(() => parameters.Put(record with { Name = Lab.Settings.ParameterPath + RecordName.DeployedCommit, Kept = Team.Head }));
 
         var output = (await Lab.MustAsync("Deploy")).Output;
 

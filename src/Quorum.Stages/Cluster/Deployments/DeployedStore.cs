@@ -74,7 +74,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var deployed = HistoryReplay.Of([.. earlier, entry]);
         var nodes = (deployed.Tried ?? deployed.Nodes)?.Manifest;
         Entry = entry with { Parts = nodes is null ? deployed.NonNodeManifests : [.. deployed.NonNodeManifests, nodes] };
-        await WriteAsync(stored, [.. earlier, Entry], LastCommitOf(entry), cancellation);
+        await WriteAsync(stored, [.. earlier, Entry], cancellation);
     }
 
     /// <summary>Closes this run's entry, or replaces the result with which it was closed.</summary>
@@ -88,7 +88,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         // The entry keeps its place, because another run may have deployed while this run's smoke test held no lock.
         var stored = await ReadStoredAsync(cancellation);
         var entries = stored.Record.History.Entries.Select(each => each.Id == closed.Id ? closed : each);
-        await WriteAsync(stored, [.. entries], commit: null, cancellation);
+        await WriteAsync(stored, [.. entries], cancellation);
     }
 
     /// <summary>Leaves this run's entry as it is stored. The next step then opens a new entry.</summary>
@@ -101,11 +101,6 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var isRetry = roll?.State == StepState.Applied && history.Deployments is [.., { IsCompleted: false }];
         return isRetry || entry.Changes.Count > 0 || entry.Steps?.Any(step => step.AppearsInHistory) == true;
     }
-
-    private static string? LastCommitOf(HistoryEntry entry) => entry.Steps?
-        .Where(step => step.Kind != StepKind.Nodes || step.State == StepState.Applied)
-        .Select(step => step.Part?.From)
-        .LastOrDefault(commit => commit is not null);
 
     /// <summary>Returns what a reader of the history would learn from it. A write that changes none of this is unnecessary.</summary>
     private static string ComparableTextOf(DeploymentRecord record)
@@ -122,15 +117,15 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         return entry with { Number = stored.NextNumber, From = commit?.ToString() };
     }
 
-    private async Task WriteAsync(StoredRecords stored, List<HistoryEntry> entries, string? commit, CancellationToken cancellation)
+    private async Task WriteAsync(StoredRecords stored, List<HistoryEntry> entries, CancellationToken cancellation)
     {
         var history = stored.Record.History with { Entries = entries, Damage = null };
         var next = new DeploymentRecord(HistoryReplay.Of(entries), _manifests.Aggregate(history, (all, manifest) => all.With(manifest)));
-        if (ComparableTextOf(next) == ComparableTextOf(stored.Record) && (commit is null || commit == stored.Commit)) return;
+        if (ComparableTextOf(next) == ComparableTextOf(stored.Record)) return;
 
         await AwsFailures.Explain("The record of what is deployed could not be written", "ssm:PutParameter", async () =>
         {
-            await _records.WriteAsync(stored, next with { History = next.History.Pruned() }, commit, cancellation);
+            await _records.WriteAsync(stored, next with { History = next.History.Pruned() }, cancellation);
             return true;
         });
     }

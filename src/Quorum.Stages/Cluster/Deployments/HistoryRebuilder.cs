@@ -3,12 +3,13 @@ namespace Quorum.Cluster.Deployments;
 /// <summary>
 /// Rebuilds the list of deployments from the fields of older releases, after such a release has written them or the list was damaged.
 /// </summary>
+/// <param name="stored">The result of <see cref="StoredHistory.WithSummary"/>.</param>
 internal sealed class HistoryRebuilder(LegacyRecord legacy, StoredHistory stored)
 {
     /// <returns>The entries that are left, followed by an entry that states what is deployed now.</returns>
     public IReadOnlyList<HistoryEntry> Entries()
     {
-        var entries = stored.Entries ?? stored.Deployments;
+        var entries = stored.Entries ?? stored.Deployments!;
         var state = stored.Entries is null ? FromLegacyFields() : WithReplayedDetails(FromLegacyFields(), HistoryReplay.Of(entries));
         return [.. entries, new() { Rebuilt = state }];
     }
@@ -48,7 +49,7 @@ internal sealed class HistoryRebuilder(LegacyRecord legacy, StoredHistory stored
     /// <summary>Adds what the entries of release 1.4.0 say about a change of the nodes, and about the deployments around it.</summary>
     private NodeChange WithLegacyEntryDetails(NodeChange change, int? number)
     {
-        var entries = stored.Deployments;
+        var entries = stored.Deployments!;
         if (entries.FirstOrDefault(entry => entry.Number == number) is not { } changeEntry) return change;
 
         var lastGoodEntry = entries.LastOrDefault(entry => entry.Number < number && entry.Image is not null);

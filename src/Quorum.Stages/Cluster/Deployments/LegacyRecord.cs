@@ -1,8 +1,8 @@
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// The SSM parameter <c>roll/deployed</c>. It points to the list of deployments, and repeats that list's result in the fields that
-/// releases 1.3.0 and 1.4.0 read. <c>docs/reference/records.md</c> describes the fields.
+/// The SSM parameter <c>roll/deployed</c>. It points to the list of deployments, and repeats that list's result, from which a
+/// damaged list is rebuilt. <c>docs/reference/records.md</c> describes the fields.
 /// </summary>
 internal sealed record LegacyRecord
 {
@@ -29,8 +29,8 @@ internal sealed record LegacyRecord
     public string[]? KeptVersions { get; init; }
 
     /// <summary>
-    /// Hashes of the current and the previous value of the SSM parameter <c>roll/deployed-commit</c>. Releases before 1.3.0 update that
-    /// parameter but not these hashes, so a mismatch shows that such a release has deployed.
+    /// Hashes of the values of the SSM parameter <c>roll/deployed-commit</c> that the list already covers. Any other commit in that
+    /// parameter shows that a release before 1.3.0 has deployed.
     /// </summary>
     public string[]? Mirrored { get; init; }
 

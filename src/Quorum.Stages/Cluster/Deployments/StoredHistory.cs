@@ -12,22 +12,27 @@ internal sealed record StoredHistory
     public IReadOnlyDictionary<string, SortedDictionary<string, string>> Manifests { get; init; } =
         new Dictionary<string, SortedDictionary<string, string>>();
 
-    // Release 1.4.0 reads the remaining fields instead of the entries.
-    public IReadOnlyList<HistoryEntry> Deployments { get; init; } = [];
+    // Release 1.4.0 stored the remaining fields instead of the entries. They are only read.
+    public IReadOnlyList<HistoryEntry>? Deployments { get; init; }
 
     public RollbackPoint? RollbackPoint { get; init; }
 
     public IReadOnlyDictionary<string, long>? RejectedSecrets { get; init; }
 
-    public static StoredHistory Of(DeploymentRecord record, int writes) => new()
-    {
-        Entries = record.History.Entries,
-        Writes = writes,
-        Manifests = record.History.Manifests,
-        Deployments = [.. record.History.Deployments.Select(entry => entry with { Id = 0, Steps = null, Changes = entry.Lines() })],
-        RollbackPoint = LegacyRecord.RollbackPointOf(record.Deployed),
-        RejectedSecrets = record.Deployed.RejectedSecrets,
-    };
+    public int LastNumber() => (Entries ?? Deployments)?.LastOrDefault(entry => entry.IsListed)?.Number ?? 0;
 
-    public int LastNumber() => Deployments is [.., var newest] ? newest.Number : 0;
+    /// <summary>Fills the fields of release 1.4.0 from the entries, so that any history is rebuilt in the same way.</summary>
+    public StoredHistory WithSummary()
+    {
+        if (Entries is null) return this with { Deployments = Deployments ?? [] };
+
+        var deployed = HistoryReplay.Of(Entries);
+        var listed = Entries.Where(entry => entry.IsListed);
+        return this with
+        {
+            Deployments = [.. listed.Select(entry => entry with { Id = 0, Steps = null, Changes = entry.Lines() })],
+            RollbackPoint = LegacyRecord.RollbackPointOf(deployed),
+            RejectedSecrets = deployed.RejectedSecrets,
+        };
+    }
 }

@@ -17,10 +17,10 @@ namespace Quorum.Roll.Back;
 /// Rolls back the last deployment that changed the nodes. The rolled-back changes are recorded, so that later deployments do not apply them
 /// again.
 /// </summary>
-/// <param name="fallbackPoint">The point to roll back to, if the history did not have it.</param>
+/// <param name="unlisted">The roll to undo, if the history did not have it.</param>
 /// <param name="unfinished">The deployment that is recorded as unfinished, if there is one.</param>
 internal sealed class RollbackRun(
-    ProvisionedCluster cluster, DeploymentRecord record, RollbackPoint? fallbackPoint, RollbackPlan plan, WorkRecord? unfinished = null)
+    ProvisionedCluster cluster, DeploymentRecord record, UnlistedRoll? unlisted, RollbackPlan plan, WorkRecord? unfinished = null)
 {
     public Policy Policy => RollPolicies.For(cluster.Context.Settings) with { TakesBack = true };
 
@@ -60,9 +60,8 @@ internal sealed class RollbackRun(
         var (deployed, history) = await context.Deployed.ReadRecordAsync(cancellation);
         if (history.Damage is { } damage) context.Say($"warning: {damage}");
 
-        var isInHistory = deployed.LastChange?.Revisions is not null;
-        var fallbackPoint = isInHistory ? null : await new RollbackPoints(cluster).FindFallbackPointAsync(cancellation);
-        if (fallbackPoint is not null) deployed = HistoryReplay.AfterUnlistedRoll(deployed, fallbackPoint);
+        var unlisted = await new RollbackPoints(cluster).ReadUnlistedRollAsync(deployed, throwIfUnknown: true, cancellation);
+        if (unlisted is not null) deployed = HistoryReplay.AfterUnlistedRoll(deployed, unlisted.Point);
         if (deployed.LastChange is not { Revisions.Count: > 0 } change)
             throw new StageException(
                 "There is nothing to roll back, because no deployment on record has changed the nodes. "
@@ -73,7 +72,7 @@ internal sealed class RollbackRun(
         var services = (await site.Ecs.ReadAsync(site.PresentGoal, cancellation)).Slots;
         var previous = history.ManifestOf(change.Before ?? deployed.Nodes);
         var unfinished = await FindUnfinishedDeploymentAsync(context, cancellation);
-        return new RollbackRun(cluster, new(deployed, history), fallbackPoint, new()
+        return new RollbackRun(cluster, new(deployed, history), unlisted, new()
         {
             Infra = cluster.Infra,
             Change = change,
@@ -123,7 +122,7 @@ internal sealed class RollbackRun(
         // Record the Rollback as in progress before marking the deployment as faulty. If this process dies in between or later, Status can
         // then report that the Rollback is unfinished.
         await run.Work.BeforeWriteAsync(Change.Prepares);
-        if (fallbackPoint is not null) await new RollbackPoints(cluster).SaveFallbackPointAsync(fallbackPoint, run.Cancellation);
+        if (unlisted is not null) await new RollbackPoints(cluster).SaveAsync(unlisted, run.Cancellation);
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);

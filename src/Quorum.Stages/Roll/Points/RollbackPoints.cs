@@ -5,6 +5,10 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll.Points;
 
+/// <summary>A roll that the history does not have.</summary>
+/// <param name="HasChanges">True if the slots still run a change that a rollback would undo.</param>
+internal sealed record UnlistedRoll(RollbackPoint Point, bool HasChanges);
+
 /// <summary>
 /// Records the rollback point in a deployment's entry: the task definition revisions that the slots ran before it changed the nodes.
 /// </summary>
@@ -14,33 +18,48 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
 
     private DeployedStore Store => cluster.Context.Deployed;
 
-    /// <summary>Reads the rollback point from the last roll's record, for a cluster whose history has none.</summary>
-    public async Task<RollbackPoint?> FindFallbackPointAsync(CancellationToken cancellation)
+    /// <summary>
+    /// Converts the record of the last roll into a rollback point, for a history that has none. Releases before 1.4.0 stored only that
+    /// record.
+    /// </summary>
+    /// <returns>Null if the history has a point, or if the record shows no restart.</returns>
+    public async Task<UnlistedRoll?> ReadUnlistedRollAsync(Deployed deployed, bool throwIfUnknown, CancellationToken cancellation)
     {
-        if (await ReadLastRollPointAsync(cancellation) is not { } point) return null;
+        if (deployed.LastChange?.Revisions is not null) return null;
+
+        var goal = cluster.PresentGoal;
+        if (await cluster.Site.Store.ReadRecordAsync(goal, cancellation) is not { } roll) return null;
 
         var current = await cluster.Site.CurrentRevisionsAsync(cancellation);
-        var isAtRollbackPoint = !point.Revisions.Except(current).Any();
-        return isAtRollbackPoint || !point.IsFinished || await FindChangedAsync(point.Revisions, current, cancellation) is not []
-            ? point
-            : null;
+        SlotSet slots;
+        try
+        {
+            slots = SlotsToRollBack.Of(roll, goal, [.. goal.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
+        }
+        catch (StageException) when (!throwIfUnknown)
+        {
+            return null;
+        }
+
+        if ((roll.TouchedSlots | slots).IsEmpty) return null;
+
+        var revisions = RevisionsBefore(roll, goal, slots, current);
+        var point = new RollbackPoint(roll.RollId, revisions) { IsFinished = roll.End == RollEnd.Completed };
+        var hasChanges = await FindChangedAsync(revisions, current, cancellation) is not [];
+        var isAtPoint = !revisions.Except(current).Any();
+        return hasChanges || isAtPoint || !point.IsFinished ? new(point, hasChanges) : null;
     }
 
-    /// <summary>
-    /// Derives the revisions to roll back to from the record of the last roll, and saves them. Releases before 1.4.0 stored only that
-    /// record. Call this before another roll overwrites the record.
-    /// </summary>
+    public Task SaveAsync(UnlistedRoll roll, CancellationToken cancellation) =>
+        Store.RecordAsync(new DeploymentStep(StepKind.UnlistedRoll, StepState.Applied) { Point = roll.Point }, cancellation);
+
+    /// <summary>Keeps the last roll's point in the history. Call this before another roll overwrites the record.</summary>
     public async Task SaveLastRollPointAsync(CancellationToken cancellation)
     {
-        if ((await Store.ReadAsync(cancellation)).LastChange?.Revisions is not null) return;
-        if (await ReadLastRollPointAsync(cancellation, throwIfUnknown: false) is not { } point) return;
-        if (await FindChangedAsync(point.Revisions, await cluster.Site.CurrentRevisionsAsync(cancellation), cancellation) is []) return;
-
-        await SaveFallbackPointAsync(point, cancellation);
+        var deployed = await Store.ReadAsync(cancellation);
+        var roll = await ReadUnlistedRollAsync(deployed, throwIfUnknown: false, cancellation);
+        if (roll is { HasChanges: true }) await SaveAsync(roll, cancellation);
     }
-
-    public Task SaveFallbackPointAsync(RollbackPoint point, CancellationToken cancellation) =>
-        Store.RecordAsync(new DeploymentStep(StepKind.UnlistedRoll, StepState.Applied) { Point = point }, cancellation);
 
     /// <summary>
     /// Records that this run's deployment is about to stop or create its first slot. A roll that only renews certificates, replaces
@@ -96,29 +115,6 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
 
         foreach (var slot in await FindChangedAsync(verifiedRevisions, before, cancellation)) before[slot] = verifiedRevisions[slot];
         return before.IntersectBy(verifiedRevisions.Keys, slot => slot.Key).ToDictionary();
-    }
-
-    private async Task<RollbackPoint?> ReadLastRollPointAsync(CancellationToken cancellation, bool throwIfUnknown = true)
-    {
-        var currentGoal = cluster.PresentGoal;
-        if (await cluster.Site.Store.ReadRecordAsync(currentGoal, cancellation) is not { } roll) return null;
-
-        var current = await cluster.Site.CurrentRevisionsAsync(cancellation);
-        try
-        {
-            var slotsToRollBack =
-                SlotsToRollBack.Of(roll, currentGoal, [.. currentGoal.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
-            if ((roll.TouchedSlots | slotsToRollBack).IsEmpty) return null;
-
-            return new(roll.RollId, RevisionsBefore(roll, currentGoal, slotsToRollBack, current))
-            {
-                IsFinished = roll.End == RollEnd.Completed,
-            };
-        }
-        catch (StageException) when (!throwIfUnknown)
-        {
-            return null;
-        }
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Changes;
 using Quorum.Running;
@@ -12,7 +13,7 @@ namespace Quorum.Snapshots.Repair;
 internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string parameterPath, string clusterUuid)
 {
     private readonly RecordStore _records = new(ssm, parameterPath);
-    private bool _hasLegacyRepairs;
+    private string? _convertedRestoreText;
 
     public RepairRecord Record { get; private set; } = new(clusterUuid, []);
 
@@ -21,11 +22,12 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
     {
         Record = RepairRecord.Parse(await _records.ReadAsync(RecordName.Repair, cancellation), clusterUuid);
 
-        var restore = RestoreRecord.Parse(await _records.ReadAsync(RecordName.Restore, cancellation));
+        var restoreText = await _records.ReadAsync(RecordName.Restore, cancellation);
+        var restore = RecordStore.Parse<OldRestore>(restoreText, JsonSerializerOptions.Default);
         var isOurs = restore?.Request?.StartsWith(clusterUuid, StringComparison.Ordinal) == true;
         if (!isOurs || restore is not { Refilling.Count: > 0 }) return Record;
 
-        _hasLegacyRepairs = true;
+        _convertedRestoreText = RestoreRecord.Parse(restoreText)?.ToString() ?? RestoreRecord.None;
         foreach (var (index, shards) in restore.Refilling)
         {
             // An older Quorum release recorded this index repair, and may have finished it without clearing the record. Those releases
@@ -38,12 +40,13 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         return Record;
     }
 
-    /// <summary>Migrates the list of unfinished index repairs from the SSM parameter of older Quorum releases to the current one.</summary>
-    /// <returns>True if the old parameter listed any repairs. The caller can now remove them from that parameter.</returns>
-    public async Task<bool> MigrateLegacyRepairsAsync(CancellationToken cancellation)
+    /// <summary>Moves an earlier release's repairs out of the restore's record. Call this before a restore saves any progress.</summary>
+    public async Task SaveConvertedAsync(CancellationToken cancellation)
     {
-        if (_hasLegacyRepairs) await WriteAsync(Record, cancellation);
-        return _hasLegacyRepairs;
+        if (_convertedRestoreText is null) return;
+
+        await WriteAsync(Record, cancellation);
+        await _records.WriteAsync(RecordName.Restore, _convertedRestoreText, cancellation);
     }
 
     public Task SaveAsync(UnfinishedRepair repair, CancellationToken cancellation) => WriteAsync(Record.With(repair), cancellation);
@@ -56,4 +59,7 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         await _records.WriteAsync(RecordName.Repair, $"{record}", cancellation);
         Record = record;
     }
+
+    /// <param name="Refilling">The lost shards, by index, that an earlier release recreated empty and had not finished filling.</param>
+    private sealed record OldRestore(string? Request, string Snapshot, Dictionary<string, int[]>? Refilling = null);
 }

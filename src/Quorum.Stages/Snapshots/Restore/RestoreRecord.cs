@@ -29,12 +29,6 @@ internal sealed record RestoreRecord(
     ];
 
     /// <summary>
-    /// The lost shards, by index, that an earlier Quorum release recreated as empty shards and had not finished filling with restored
-    /// documents. This release adds no entries.
-    /// </summary>
-    public Dictionary<string, int[]> Refilling { get; init; } = [];
-
-    /// <summary>
     /// The ids of the API keys that were valid before the restore, except Quorum's own keys. Null if unknown. Restoring the security index
     /// can make revoked keys valid again, and Quorum uses this list to find them.
     /// </summary>

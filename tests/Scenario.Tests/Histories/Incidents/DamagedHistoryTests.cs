@@ -1,5 +1,6 @@
 using Quorum.Clients.Changes;
 using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Pipeline;
 
@@ -57,12 +58,48 @@ public sealed class DamagedHistoryTests : IncidentScenario
         Assert.Matches("deployed: .*policy shop", await OutputOfAsync("Status"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Commit_ThatRelease160Left_IsClearedAndNeverEndsARollback(bool isKilledBetweenTheWrites)
+    {
+        await Lab.MustAsync("Rollback");
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var commit = Team.Head;
+        var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
+        Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Legacy with { Mirrored = [ShortHash.Of(""), ShortHash.Of(commit)] }));
+        await context.Records.WriteAsync(RecordName.DeployedCommit, commit, Lab.Cancellation);
+
+        await Lab.MustAsync("Status");
+        await Lab.MustAsync("Plan");
+        Assert.Equal(commit, await context.Records.ReadAsync(RecordName.DeployedCommit, Lab.Cancellation));
+
+        await Lab.MustAsync("Restart --slot-to-restart es-a1");
+        Assert.Equal("none", await context.Records.ReadAsync(RecordName.DeployedCommit, Lab.Cancellation));
+        if (isKilledBetweenTheWrites) await RepeatTheFirstWriteWithoutTheSecondAsync();
+
+        Assert.Contains("the nodes were rolled back", await DeployAsync());
+        Assert.Contains("the nodes were rolled back", await DeployAsync(() => Team.SetRetention(days: 400)));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
+        Assert.DoesNotContain("mirrored", await context.Records.ReadAsync(RecordName.Deployed, Lab.Cancellation));
+
+        async Task RepeatTheFirstWriteWithoutTheSecondAsync()
+        {
+            var records = new DeploymentRecords(context.Records);
+            var current = await records.ReadAsync(Lab.Cancellation);
+            await records.WriteAsync(current with { Commit = commit }, current.Record, Lab.Cancellation);
+            await context.Records.WriteAsync(RecordName.DeployedCommit, commit, Lab.Cancellation);
+        }
+    }
+
     /// <summary>Writes the history as release 1.4.0 does, which keeps only the fields that it knows.</summary>
     private async Task DropTheEntriesAsync()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
-        var history = StoredHistory.Of(stored.Record, writes: 0) with { Entries = null };
+        var current = new StoredHistory { Entries = stored.Record.History.Entries, Manifests = stored.Record.History.Manifests };
+        var history = current.WithSummary() with { Entries = null };
         var pointer = await new HistoryStore(context.Records).WriteAsync(history, stored.Legacy.History, Lab.Cancellation);
         Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Legacy with { History = pointer }));
     }
