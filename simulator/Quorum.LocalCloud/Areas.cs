@@ -7,7 +7,7 @@ namespace Quorum.LocalCloud;
 /// <summary>
 /// The areas of the embedded AWS, in the order they register; each one line, so that an area is added without touching another.
 /// </summary>
-public static class Areas
+internal static class Areas
 {
     public static void All(WebApplication app, World world, AwsOperations operations)
     {

@@ -1,3 +1,5 @@
+using Quorum.Base.Input.Settings;
+
 namespace Quorum.Build;
 
 /// <summary>

@@ -6,7 +6,7 @@ namespace Quorum.Foundation;
 /// </summary>
 /// <param name="Target">The target's name, or several names separated by spaces.</param>
 /// <param name="Argument">A positional argument after the target: a request path or a manual page.</param>
-public sealed record Advice(string Target, string? Argument = null)
+internal sealed record Advice(string Target, string? Argument = null)
 {
     /// <summary>
     /// Suggests repeating this run's command. An option added to the suggestion replaces the run's option of the same name.

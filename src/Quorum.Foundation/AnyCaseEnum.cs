@@ -7,7 +7,7 @@ namespace Quorum.Foundation;
 /// Elasticsearch writes some enum values in lower case (<c>green</c>), others in upper case (<c>STARTED</c>). Reads both, writes lower
 /// case.
 /// </summary>
-public sealed class AnyCaseEnum<T> : JsonConverter<T> where T : struct, Enum
+internal sealed class AnyCaseEnum<T> : JsonConverter<T> where T : struct, Enum
 {
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {

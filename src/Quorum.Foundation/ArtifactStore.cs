@@ -9,7 +9,7 @@ namespace Quorum.Foundation;
 /// Files under <c>artifacts/</c>. They are redacted, written under another name and then renamed, so that a killed run never leaves half a
 /// file.
 /// </summary>
-public sealed class ArtifactStore(string folder, Redaction redaction)
+internal sealed class ArtifactStore(string folder, Redaction redaction)
 {
     public string Folder { get; } = folder;
 
@@ -92,4 +92,4 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
 
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(StageOutcome))]
-public sealed partial class StageOutcomeJson : JsonSerializerContext;
+internal sealed partial class StageOutcomeJson : JsonSerializerContext;

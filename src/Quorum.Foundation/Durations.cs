@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorum.Foundation;
 
 /// <summary>Formats times for people, the same way in every report.</summary>
-public static class Durations
+internal static class Durations
 {
     /// <summary><c>0.4 s</c>, <c>12 s</c>, <c>3 m 05 s</c>, <c>2 h 10 m</c>, <c>4 d 3 h</c>.</summary>
     public static string Text(TimeSpan time)

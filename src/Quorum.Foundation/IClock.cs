@@ -1,14 +1,14 @@
 namespace Quorum.Foundation;
 
 /// <summary>The only source of time and the only way to wait, so that a rehearsal can run the same code in virtual time.</summary>
-public interface IClock
+internal interface IClock
 {
     DateTimeOffset Now { get; }
 
     Task Delay(TimeSpan time, CancellationToken cancellation);
 }
 
-public sealed class SystemClock : IClock
+internal sealed class SystemClock : IClock
 {
     public static readonly SystemClock Instance = new();
 

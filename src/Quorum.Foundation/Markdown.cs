@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Quorum.Foundation;
 
 /// <summary>Text for GitHub's step summary.</summary>
-public static class Markdown
+internal static class Markdown
 {
     /// <summary>One line of plain text: nothing in it acts as Markdown or HTML.</summary>
     /// <remarks>Secrets are masked first, because they would not be recognised after escaping.</remarks>

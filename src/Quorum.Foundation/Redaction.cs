@@ -12,7 +12,7 @@ namespace Quorum.Foundation;
 /// Knows what is secret. Everything that people can read (console, log, report, JSON, GitHub files, exception text) passes through
 /// <see cref="Apply"/>. Secrets are registered where they are read or made.
 /// </summary>
-public sealed partial class Redaction
+internal sealed partial class Redaction
 {
     public const string Mark = "[redacted]";
 
@@ -149,7 +149,7 @@ public sealed partial class Redaction
 }
 
 /// <summary>Redacts what is written to standard output and error. Works on whole strings and lines, not on single characters.</summary>
-public sealed class RedactingWriter(TextWriter inner, Redaction redaction) : TextWriter
+internal sealed class RedactingWriter(TextWriter inner, Redaction redaction) : TextWriter
 {
     public override Encoding Encoding => inner.Encoding;
 

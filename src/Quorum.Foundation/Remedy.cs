@@ -10,7 +10,7 @@ namespace Quorum.Foundation;
 /// </summary>
 /// <remarks>A remedy is also a list of strings, which is how the JSON files show it.</remarks>
 [InterpolatedStringHandler]
-public sealed class Remedy : IReadOnlyList<string>
+internal sealed class Remedy : IReadOnlyList<string>
 {
     private readonly List<RemedyStep> _lines = [RemedyStep.Empty];
 
@@ -72,7 +72,7 @@ public sealed class Remedy : IReadOnlyList<string>
 }
 
 /// <summary>One line of a remedy, made of text and commands.</summary>
-public sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
+internal sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
 {
     public static RemedyStep Empty { get; } = new([]);
 
@@ -93,7 +93,7 @@ public sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
 }
 
 /// <summary>A part of a remedy step: either text, or a command that a user can copy.</summary>
-public sealed record RemedyPart(string Words, Advice? Command)
+internal sealed record RemedyPart(string Words, Advice? Command)
 {
     public override string ToString() => Command?.ToString() ?? Words;
 }

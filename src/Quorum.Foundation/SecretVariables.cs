@@ -7,7 +7,7 @@ namespace Quorum.Foundation;
 /// Recognises environment variables that hold secrets, by their names and by passwords in URLs. Nobody declares them, and an error message
 /// may quote any of them.
 /// </summary>
-public static partial class SecretVariables
+internal static partial class SecretVariables
 {
     /// <summary>Registers the values of this process's secret variables, before anything is printed.</summary>
     public static void Register(Redaction redaction) => Register(redaction, RunEnvironment.OfProcess());

@@ -4,7 +4,7 @@ namespace Quorum.Foundation;
 /// A failure that a person can act on, shown without a stack trace. The message says what failed, where and why; <see cref="Remedy"/> says
 /// what to do, with the next command.
 /// </summary>
-public class StageException(string message, Remedy remedy, Exception? inner = null) : Exception(Few(message), inner)
+internal class StageException(string message, Remedy remedy, Exception? inner = null) : Exception(Few(message), inner)
 {
     /// <summary>Problems that are told at once.</summary>
     internal const int LinesShown = 50;
@@ -32,7 +32,7 @@ public class StageException(string message, Remedy remedy, Exception? inner = nu
 }
 
 /// <summary>Bad input: every problem at once, one line each.</summary>
-public sealed class InputException(IReadOnlyList<InputProblem> problems)
+internal sealed class InputException(IReadOnlyList<InputProblem> problems)
     : StageException(string.Join(Environment.NewLine, problems.Select(problem => problem.ToString())), WayOutOf(problems))
 {
     public IReadOnlyList<InputProblem> Problems { get; } = problems;
@@ -45,7 +45,7 @@ public sealed class InputException(IReadOnlyList<InputProblem> problems)
 /// <param name="Parameter">Name without dashes, e.g. <c>ZoneCount</c>.</param>
 /// <param name="Value">The value that was given; <c>(secret)</c> for a secret.</param>
 /// <param name="Right">What a correct value looks like, with an example.</param>
-public sealed record InputProblem(string Parameter, string Value, string Right)
+internal sealed record InputProblem(string Parameter, string Value, string Right)
 {
     /// <summary>Stands for a value that must not be shown.</summary>
     public const string Secret = "(secret)";
@@ -74,7 +74,7 @@ public sealed record InputProblem(string Parameter, string Value, string Right)
 
 /// <param name="Name">The command line, an environment variable, or a file's path from the repository root.</param>
 /// <param name="Line">Of a file, from 1.</param>
-public sealed record InputPlace(string Name, int? Line = null)
+internal sealed record InputPlace(string Name, int? Line = null)
 {
     public static InputPlace CommandLine { get; } = new("command line");
 

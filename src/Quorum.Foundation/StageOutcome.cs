@@ -6,7 +6,7 @@ namespace Quorum.Foundation;
 /// <param name="Stage">Target name, e.g. <c>BuildImage</c>.</param>
 /// <param name="Facts">Ordered name → value pairs: tag, digest, revision, counts. Never a secret.</param>
 /// <param name="Next">Commands a person would run next; empty when there is nothing to say.</param>
-public sealed record StageOutcome(
+internal sealed record StageOutcome(
     string Stage,
     StageResult Result,
     string Summary,
@@ -49,4 +49,4 @@ public sealed record StageOutcome(
         [.. facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))];
 }
 
-public enum StageResult { Unchanged, Changed, Failed, Planned }
+internal enum StageResult { Unchanged, Changed, Failed, Planned }

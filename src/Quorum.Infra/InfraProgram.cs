@@ -8,7 +8,7 @@ namespace Quorum.Infra;
 public static class InfraProgram
 {
     /// <summary>Configuration namespace: the project's name in Pulumi.yaml.</summary>
-    public const string Project = "quorum";
+    internal const string Project = "quorum";
 
     /// <summary>
     /// The compiled program from <c>infra/</c>, loaded from the build's output folder. Null if the build does not reference it.
@@ -23,7 +23,7 @@ public static class InfraProgram
         Deployment.RunAsync(() => DefineAsync(Configuration(), options: null, OwnResourcesOf(Assembly.GetEntryAssembly())));
 
     /// <exception cref="RunException">The configuration is wrong; every problem is listed.</exception>
-    public static InfraConfig Configuration()
+    internal static InfraConfig Configuration()
     {
         var config = new Pulumi.Config(Project);
         try
@@ -37,7 +37,7 @@ public static class InfraProgram
     }
 
     /// <returns>The stack's outputs, which the pipeline reads as <c>InfraOutputs</c>.</returns>
-    public static Task<IDictionary<string, object?>> DefineAsync(
+    internal static Task<IDictionary<string, object?>> DefineAsync(
         InfraConfig config, ComponentResourceOptions? options = null) =>
         DefineAsync(config, options, teamResources: []);
 

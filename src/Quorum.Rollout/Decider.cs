@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorum.Rollout.Cases;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout;
@@ -8,7 +9,7 @@ namespace Quorum.Rollout;
 /// The decision: a pure function of what was observed, of the goal and of the policy. The same input always gives the same answer, so a
 /// runner that died is replaced by running again.
 /// </summary>
-public static class Decider
+internal static class Decider
 {
     /// <summary>
     /// Situations that a roll can be in, each with what to do then, or null when the roll is not in it. Asked in this order: the first that

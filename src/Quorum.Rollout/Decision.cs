@@ -1,8 +1,9 @@
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Planning;
 
 namespace Quorum.Rollout;
 
-public enum DecisionKind
+internal enum DecisionKind
 {
     Wait,
 
@@ -57,7 +58,7 @@ public enum DecisionKind
     PutBack,
 }
 
-public enum WaitFor
+internal enum WaitFor
 {
     Nothing,
     Reading,
@@ -77,7 +78,7 @@ public enum WaitFor
 
 /// <summary>What must be read again before the next decision.</summary>
 [Flags]
-public enum Reads
+internal enum Reads
 {
     None = 0,
     Ecs = 1,
@@ -90,7 +91,7 @@ public enum Reads
 /// <param name="Why">Null for actions that follow from the plan.</param>
 /// <param name="Next">What to read before the next decision.</param>
 /// <param name="Until">For a wait whose end is known: not later than this.</param>
-public sealed record Decision(
+internal sealed record Decision(
     DecisionKind Kind,
     SlotSet Slots,
     WaitFor For = WaitFor.Nothing,

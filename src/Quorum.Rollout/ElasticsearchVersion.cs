@@ -1,7 +1,7 @@
 namespace Quorum.Rollout;
 
 /// <summary>An Elasticsearch version; a suffix such as <c>-SNAPSHOT</c> is dropped, because data paths do not know it either.</summary>
-public readonly record struct ElasticsearchVersion(int Major, int Minor, int Patch) : IComparable<ElasticsearchVersion>
+internal readonly record struct ElasticsearchVersion(int Major, int Minor, int Patch) : IComparable<ElasticsearchVersion>
 {
     public static readonly ElasticsearchVersion Unknown;
 

@@ -4,7 +4,7 @@ namespace Quorum.Rollout;
 /// <param name="Name">Stable name in kebab case, e.g. <c>copy-outside-set</c>.</param>
 /// <param name="Text">One sentence that names the slot, shard or number in question.</param>
 /// <param name="WayOut">What a person can do about it, with the command or call.</param>
-public sealed record Finding(string Name, string Text, string WayOut)
+internal sealed record Finding(string Name, string Text, string WayOut)
 {
     /// <summary>Stands before an option in a way out. A rule names no target: the roll may be a deployment or the way back.</summary>
     public const string RunAgainWith = "repeat the command with";

@@ -11,7 +11,7 @@ namespace Quorum.Rollout;
 /// <param name="Digest">Image digest <c>sha256:…</c>; empty when it is not to be checked.</param>
 /// <param name="Version">Elasticsearch version in the image, from its labels.</param>
 /// <param name="Abandoned">On the way back: the revision this roll had set, so that it is not taken for somebody else's.</param>
-public sealed record RollSlot(
+internal sealed record RollSlot(
     string Name,
     string Zone,
     SlotRoles Roles,
@@ -42,7 +42,7 @@ public sealed record RollSlot(
 internal sealed record UnwantedInstance(string Id, string Why);
 
 /// <summary>Where the roll shall arrive. Slots are in a fixed order (by name); every index elsewhere means this order.</summary>
-public sealed class Goal
+internal sealed class Goal
 {
     private const int FingerprintBytes = 8;
 

@@ -4,7 +4,7 @@ using Quorum.Rollout.Planning;
 namespace Quorum.Rollout;
 
 /// <summary>Why a roll waits or ends, other than by a rule.</summary>
-public static class HaltReason
+internal static class HaltReason
 {
     /// <summary>Names that others than people look at.</summary>
     public const string LockLostName = "lock-lost", OldAmongNewName = "old-among-new";

@@ -3,7 +3,7 @@ using Quorum.Rollout.Versions;
 
 namespace Quorum.Rollout;
 
-public enum SuppressionMode
+internal enum SuppressionMode
 {
     /// <summary>Node shutdown records of type restart: per node, and of limited effect when a runner dies.</summary>
     RestartRecord,
@@ -13,7 +13,7 @@ public enum SuppressionMode
 }
 
 /// <summary>Every limit of a roll, by name. Defaults are those for production.</summary>
-public sealed record Policy
+internal sealed record Policy
 {
     public static readonly Policy Default = new();
 
@@ -140,7 +140,7 @@ public sealed record Policy
 }
 
 /// <summary>The pause between two looks grows with the time already waited.</summary>
-public sealed record PollPolicy
+internal sealed record PollPolicy
 {
     public TimeSpan Shortest { get; init; } = TimeSpan.FromMilliseconds(500);
 
@@ -167,7 +167,7 @@ public sealed record PollPolicy
     }
 }
 
-public sealed record LockPolicy
+internal sealed record LockPolicy
 {
     public TimeSpan HeartbeatEvery { get; init; } = TimeSpan.FromSeconds(20);
 

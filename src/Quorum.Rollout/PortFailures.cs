@@ -1,3 +1,5 @@
+using Quorum.Rollout.Driving;
+
 namespace Quorum.Rollout;
 
 /// <summary>Tells a failed call from a bug, which no caller may tolerate.</summary>

@@ -1,21 +1,23 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Rollout;
 
-public enum RollDirection { Forward, Back }
+internal enum RollDirection { Forward, Back }
 
-public enum RollEnd { Running, Completed, RolledBack, Halted, Superseded }
+internal enum RollEnd { Running, Completed, RolledBack, Halted, Superseded }
 
 /// <summary>What a slot ran when the roll began, which is what the way back leads to.</summary>
 /// <param name="Found">
 /// What was found when it began, if that is something else: the revision of an unfinished roll, never proven and so nothing to go back to.
 /// </param>
-public sealed record PreviousRevision(string TaskDefinition, ElasticsearchVersion Version, string? Found = null);
+internal sealed record PreviousRevision(string TaskDefinition, ElasticsearchVersion Version, string? Found = null);
 
 /// <summary>
 /// All that a roll must remember and cannot re-read from ECS and Elasticsearch; kept in the roll store, so that any runner can go on.
 /// </summary>
-public sealed record RollRecord
+internal sealed record RollRecord
 {
     /// <summary>How every shutdown record of ours begins; the roll id follows.</summary>
     public const string ReasonPrefix = "quorum:";
@@ -175,4 +177,4 @@ public sealed record RollRecord
         this with { Direction = RollDirection.Back, BackReason = reason, OpenSet = SlotSet.Empty, SetsDone = 0 };
 }
 
-public readonly record struct SlotTouch(int Slot, int Set);
+internal readonly record struct SlotTouch(int Slot, int Set);

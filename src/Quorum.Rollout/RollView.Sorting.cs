@@ -1,7 +1,9 @@
+using Quorum.Rollout.Observing;
+
 namespace Quorum.Rollout;
 
 /// <summary>How a slot's state follows from what was read.</summary>
-public sealed partial class RollView
+internal sealed partial class RollView
 {
     /// <summary>The instances' clocks and that of ECS may differ by this much.</summary>
     private static readonly TimeSpan ClockSkew = TimeSpan.FromSeconds(5);

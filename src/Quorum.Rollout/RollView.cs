@@ -1,7 +1,9 @@
+using Quorum.Rollout.Observing;
+
 namespace Quorum.Rollout;
 
 /// <summary>An observation seen against a goal: which state each slot is in. Made once for each decision.</summary>
-public sealed partial class RollView
+internal sealed partial class RollView
 {
     public Observation Observation { get; }
 

@@ -4,7 +4,7 @@ namespace Quorum.Rollout;
 
 /// <summary>A set to take down next, or why none may be.</summary>
 /// <param name="Slots">The set; when blocked, the slots that were asked about.</param>
-public readonly record struct SetChoice(SlotSet Slots, Finding? Why = null)
+internal readonly record struct SetChoice(SlotSet Slots, Finding? Why = null)
 {
     /// <summary>The snapshot or move that keeps other slots of the zone out of the set.</summary>
     internal Finding? CutBy { get; init; }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout;
 

@@ -2,7 +2,7 @@ namespace Quorum.Rollout;
 
 /// <summary>Elasticsearch node roles that the order of a roll depends on.</summary>
 [Flags]
-public enum SlotRoles
+internal enum SlotRoles
 {
     None = 0,
     Master = 1,
@@ -19,9 +19,9 @@ public enum SlotRoles
 }
 
 /// <summary>The order in which kinds of slots are rolled: a kind is finished before the next begins.</summary>
-public enum RollPhase { Frozen, Cold, Warm, Hot, OtherData, NeitherDataNorMaster, MasterEligible }
+internal enum RollPhase { Frozen, Cold, Warm, Hot, OtherData, NeitherDataNorMaster, MasterEligible }
 
-public static class Roles
+internal static class Roles
 {
     /// <summary>Roles by their names in <c>node.roles</c>; no name at all means that the setting is absent: every role.</summary>
     public static SlotRoles Parse(IReadOnlyList<string> names) => names.Count == 0 ? SlotRoles.All : Reported(names);

@@ -3,7 +3,7 @@ namespace Quorum.Rollout;
 /// <summary>
 /// A set of slots by their index in <see cref="Goal.Slots"/>; a value of 16 bytes, so that deciding allocates nothing per set.
 /// </summary>
-public readonly record struct SlotSet(UInt128 Bits)
+internal readonly record struct SlotSet(UInt128 Bits)
 {
     /// <summary>Most slots one cluster may have.</summary>
     public const int MaxSlots = 128;

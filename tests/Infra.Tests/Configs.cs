@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
-using Quorum.Provisioning;
-using Quorum.Settings;
+using Quorum.Infra.Export;
 
 namespace Infra.Tests;
 

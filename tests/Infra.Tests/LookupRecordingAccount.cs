@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Pulumi.Testing;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.Infra.Export;
-using Quorum.Provisioning;
 
 namespace Infra.Tests;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Models.Elasticsearch;

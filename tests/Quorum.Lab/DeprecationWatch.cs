@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Quorum.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
 
 namespace Quorum.Testing;
 

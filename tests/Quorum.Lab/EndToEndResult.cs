@@ -1,5 +1,5 @@
-using Quorum.Drills;
-using Quorum.Smoke;
+using Quorum.Operations.Drills;
+using Quorum.Operations.Roll.Proof;
 
 namespace Quorum.Testing;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
-using Quorum.Cluster.Records;
-using Quorum.Pipeline;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Running;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Testing;

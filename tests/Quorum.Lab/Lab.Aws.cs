@@ -1,8 +1,8 @@
 using Amazon.EC2.Model;
 using Amazon.ECS;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Security;
 using Quorum.Foundation;
-using Quorum.Secrets;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Testing;

@@ -1,16 +1,15 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using Quorum.Aws;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Cluster;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Features.Status;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Rollout;
-using Quorum.Secrets;
-using Quorum.Settings;
-using Quorum.Smoke;
-using Quorum.Status;
+using Quorum.Rollout.Observing;
 using DesiredStatus = Amazon.ECS.DesiredStatus;
 
 namespace Quorum.Testing;

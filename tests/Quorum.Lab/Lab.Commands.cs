@@ -1,17 +1,15 @@
 using System.Text;
 using Amazon.Runtime;
+using Quorum.Base.Clients.Local;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Display;
 using Quorum.Build;
 using Quorum.Build.Engine;
-using Quorum.Build.Targets;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Input.Settings;
-using Quorum.Local;
-using Quorum.Pipeline;
-using Quorum.Reporting;
-using Quorum.Reports;
-using Quorum.Running;
-using Quorum.Settings;
+using Quorum.Hosting.Reports;
+using Quorum.Hosting.Runner;
+using Quorum.Pipeline.Plan;
 
 namespace Quorum.Testing;
 

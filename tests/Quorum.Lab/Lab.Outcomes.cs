@@ -1,6 +1,6 @@
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Running;
+using Quorum.Operations.Roll;
 
 namespace Quorum.Testing;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Rollout;
-using Quorum.Smoke;
+using Quorum.Operations.Roll;
+using Quorum.Operations.Roll.Proof;
+using Quorum.Rollout.Reporting;
 
 namespace Quorum.Testing;
 

@@ -1,7 +1,7 @@
 using Amazon.Runtime;
+using Quorum.Features.Certificates;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Iam;
-using Quorum.Secrets;
 
 namespace Quorum.Testing;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using Quorum.Base.Clients.Local;
 using Quorum.Foundation;
-using Quorum.Local;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Testing.Machine;
 

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.Testing;
 

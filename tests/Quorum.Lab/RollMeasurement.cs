@@ -1,4 +1,4 @@
-using Quorum.Smoke;
+using Quorum.Operations.Roll.Proof;
 
 namespace Quorum.Testing;
 

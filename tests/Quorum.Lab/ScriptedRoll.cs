@@ -1,7 +1,8 @@
-using Quorum.Aws;
-using Quorum.Elasticsearch;
-using Quorum.Roll;
-using Quorum.Smoke;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Operations.Roll.Proof;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Testing;

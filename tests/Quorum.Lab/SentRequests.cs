@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Quorum.ApiModels;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.Testing;
 

@@ -3,9 +3,9 @@ using System.Linq.Expressions;
 using System.Reflection;
 using Nuke.Common;
 using Nuke.Common.Execution;
+using Quorum.Base.Input.Settings;
 using Quorum.Build;
 using Quorum.Build.Engine;
-using Quorum.Settings;
 
 namespace Quorum.Testing;
 

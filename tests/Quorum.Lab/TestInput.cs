@@ -1,5 +1,5 @@
 using System.Reflection;
-using Quorum.Settings;
+using Quorum.Base.Input.Settings;
 
 namespace Quorum.Testing;
 

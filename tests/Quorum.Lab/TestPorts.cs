@@ -1,4 +1,4 @@
-using Quorum.Clients.Local;
+using Quorum.Base.Clients.Local;
 
 namespace Quorum.Testing;
 

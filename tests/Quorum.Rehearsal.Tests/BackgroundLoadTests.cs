@@ -2,6 +2,8 @@ using Quorum.Models.Kernel;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Tests;
 

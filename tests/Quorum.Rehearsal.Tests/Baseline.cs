@@ -4,6 +4,7 @@ using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
 
 namespace Quorum.Rehearsal.Tests;

@@ -1,5 +1,6 @@
 using Quorum.Models.Elasticsearch;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rehearsal.Tests;
 
@@ -20,7 +21,7 @@ public sealed class CancelTests
     [InlineData(DecisionKind.Prepare, 0)]
     [InlineData(DecisionKind.Stop, 1)]
     [InlineData(DecisionKind.Start, 1)]
-    public void Roll_CancelledAfterAStep_KeepsOnlyTheRecordsOfNodesThatAreDown(DecisionKind step, int shutdownCount)
+    internal void Roll_CancelledAfterAStep_KeepsOnlyTheRecordsOfNodesThatAreDown(DecisionKind step, int shutdownCount)
     {
         Assert.Throws<RollCancelledException>(() => _roll.Run(_roll.World.Goal(2), prepare: runner => runner.Hooks = new()
         {

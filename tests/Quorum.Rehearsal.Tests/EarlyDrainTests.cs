@@ -1,5 +1,6 @@
 using Quorum.Rehearsal.Running;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rehearsal.Tests;
 
@@ -47,7 +48,7 @@ public sealed class EarlyDrainTests
     [Theory]
     [InlineData(DecisionKind.DrainEarly, WaitFor.Nothing)]
     [InlineData(DecisionKind.Wait, WaitFor.Balancer)]
-    public void Roll_CancelledWhileSlotsLeaveTheBalancer_PutsThemBack(DecisionKind kind, WaitFor wait)
+    internal void Roll_CancelledWhileSlotsLeaveTheBalancer_PutsThemBack(DecisionKind kind, WaitFor wait)
     {
         var roll = RollWithRecovery(seconds: 130);
 

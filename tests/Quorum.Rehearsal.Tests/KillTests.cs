@@ -22,12 +22,12 @@ public sealed class KillTests
         { 2, ChangeKind.NewInstances, true },
     };
 
-    public static IEnumerable<TheoryDataRow<int, ChangeKind, bool>> Cases =>
+    public static IEnumerable<ITheoryDataRow> Cases =>
         All.Select((row, place) => row.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, place, All.Count)));
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Kill_AtEveryCall_TheNextRunConverges(int perZone, ChangeKind change, bool settingMode)
+    internal void Kill_AtEveryCall_TheNextRunConverges(int perZone, ChangeKind change, bool settingMode)
     {
         var scenario = new Scenario
         {

@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
-using Quorum.Models.Elasticsearch;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
 
 namespace Quorum.Rehearsal.Tests;

@@ -1,6 +1,7 @@
 using Quorum.Rehearsal.Faults;
 using Quorum.Rehearsal.Running;
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Tests;
 

@@ -1,4 +1,3 @@
-using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;

@@ -1,6 +1,6 @@
 using Mono.Cecil;
 using Quorum.Foundation;
-using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Scenarios;
 

@@ -1,10 +1,13 @@
-using Quorum.Deploy;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Features.Local;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Local;
-using Quorum.Running;
-using Quorum.Settings;
-using Quorum.Smoke;
+using Quorum.Hosting.Runner;
+using Quorum.Pipeline.BuildImage;
+using Quorum.Pipeline.ProvisionInfra;
+using Quorum.Pipeline.PushToEcr;
+using Quorum.Pipeline.RollService;
+using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Testing;
 

@@ -1,4 +1,4 @@
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
 
 namespace Quorum.Testing;
 

@@ -1,7 +1,6 @@
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Pipeline;
-using Quorum.Running;
+using Quorum.Hosting.Runner;
 using Spectre.Console;
 
 namespace Quorum.Testing;

@@ -1,13 +1,13 @@
 using System.Text.Json.Nodes;
-using Quorum.Cluster;
-using Quorum.Cluster.Records;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Logs;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Snapshots;
 using Quorum.Foundation;
-using Quorum.Logs;
-using Quorum.Pipeline;
-using Quorum.Rollout;
-using Quorum.Settings;
-using Quorum.Snapshots;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Testing;
 

@@ -41,7 +41,7 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
         await WriteBooksAsync("search");
         await RollAsync("search");
 
-        workstation.Edit("quorum/src/Quorum.Stages/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
+        workstation.Edit("quorum/src/Quorum.Stages/Features/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
         workstation.Edit("quorum/build.sh", text => $"{text}# the next version\n");
         var nextVersion = await PackAsync("1.0.1");
         workstation.Edit("search/Directory.Build.props", text => text.Replace(firstVersion, nextVersion));

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Aws;
-using Quorum.Cluster;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
 using Quorum.Foundation;
-using Quorum.Secrets;
 
 namespace Quorum.Bench;
 

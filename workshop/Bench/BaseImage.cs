@@ -1,4 +1,4 @@
-using Quorum.Settings;
+using Quorum.Base.Input.Settings;
 
 namespace Quorum.Bench;
 

@@ -1,9 +1,11 @@
-using Quorum.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
-using Quorum.Stack.Graph;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 using BackgroundLoad = Quorum.Rehearsal.Scenarios.BackgroundLoad;
 
 namespace Quorum.Bench;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Net.Http.Headers;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.Bench;
 

@@ -1,11 +1,13 @@
 using System.Diagnostics;
-using Quorum.Access;
-using Quorum.Cluster;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Access;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Cluster.Slots;
 using Quorum.Foundation;
-using Quorum.Roll;
 using Quorum.Rollout;
-using Quorum.Secrets;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Bench;
 

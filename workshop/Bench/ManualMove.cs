@@ -1,4 +1,4 @@
-using Quorum.Roll;
+using Quorum.Base.Cluster.Slots;
 using Quorum.Scenarios.EndToEnd.Moving;
 using Quorum.Scenarios.EndToEnd.Seeds;
 using static Quorum.Testing.GuaranteeViolatedException;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Quorum.Access;
-using Quorum.Cluster;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Access;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
 using Quorum.Foundation;
-using Quorum.Secrets;
 
 namespace Quorum.Bench;
 

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Quorum.Base.Clients.Docker;
+using Quorum.Base.Clients.Registry;
+using Quorum.Features.Images.Registry;
 using Quorum.Foundation;
-using Quorum.Images;
-using Quorum.Registry;
 
 namespace Quorum.Bench;
 

@@ -1,4 +1,4 @@
-using Quorum.Rollout;
+using Quorum.Rollout.Reporting;
 
 namespace Quorum.Bench;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Settings;
 
 namespace Quorum.Bench;
 
@@ -65,7 +65,7 @@ internal sealed class Sandbox : IAsyncDisposable
     {
         const string folder = "script-context";
         await Shell.RunAsync("cp", "-R", "images/elasticsearch", folder);
-        await Shell.RunAsync("cp", "-R", $"{_repository}/src/Quorum.Stages/Images/EntryPoint/.", folder);
+        await Shell.RunAsync("cp", "-R", $"{_repository}/src/Quorum.Stages/Features/Images/EntryPoint/.", folder);
         return folder;
     }
 

@@ -1,6 +1,6 @@
 using Nuke.Common;
+using Quorum.Base.Input.Settings;
 using Quorum.Build;
-using Quorum.Settings;
 
 namespace Quorum.Workshop;
 

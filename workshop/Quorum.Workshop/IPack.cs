@@ -1,7 +1,7 @@
 using Nuke.Common;
 using Quorum.Build;
+using Quorum.Features.Updates;
 using Quorum.Foundation;
-using Quorum.Updates;
 using Quorum.Workshop.Packing;
 
 namespace Quorum.Workshop;

@@ -1,10 +1,10 @@
 using Nuke.Common;
+using Quorum.Base.Cluster;
+using Quorum.Base.Running;
 using Quorum.Build;
-using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
-using Quorum.Running;
 using Quorum.Workshop.Testing;
 
 namespace Quorum.Workshop;

@@ -1,7 +1,7 @@
 using Nuke.Common;
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Local;
 using Quorum.Foundation;
-using Quorum.Local;
-using Quorum.Settings;
 using Quorum.Workshop.Testing;
 
 namespace Quorum.Workshop;

@@ -1,6 +1,6 @@
+using Quorum.Base.Running;
 using Quorum.Build.Engine;
 using Quorum.Foundation;
-using Quorum.Running;
 using Quorum.Testing;
 using Quorum.Workshop.Testing;
 using Serilog;

@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Apply;
 /// <summary>The resource graph that the infrastructure program exports.</summary>
 /// <param name="DeletesVolumes">Whether a volume that is removed from the graph is deleted with its data. If false, the volume is kept,
 /// like a protected volume.</param>
-public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resources, bool DeletesVolumes = false)
+internal sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resources, bool DeletesVolumes = false)
 {
     internal static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -49,7 +49,7 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
 }
 
 /// <param name="Custom">False for a Pulumi component, which only groups other resources and does not exist in AWS.</param>
-public sealed record GraphResource(string Type, string Name, string Urn, JsonObject Inputs, bool Custom, string? Id = null)
+internal sealed record GraphResource(string Type, string Name, string Urn, JsonObject Inputs, bool Custom, string? Id = null)
 {
     public const string SlotTag = "quorum:slot", ClusterTag = "quorum:cluster";
 

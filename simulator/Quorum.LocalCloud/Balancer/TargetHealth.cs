@@ -3,7 +3,7 @@ namespace Quorum.LocalCloud.Balancer;
 /// <summary>What a network load balancer thinks of one target. Pure.</summary>
 /// <param name="registeredAt">AWS begins to check a target some minutes after it was registered.</param>
 /// <param name="threshold">Health checks in a row that change its mind.</param>
-public sealed class TargetHealth(DateTimeOffset registeredAt, int threshold)
+internal sealed class TargetHealth(DateTimeOffset registeredAt, int threshold)
 {
     /// <summary>"It can take a few minutes for the registration process to complete and health checks to start."</summary>
     public static readonly TimeSpan Registration = TimeSpan.FromMinutes(2);

@@ -4,7 +4,7 @@ namespace Quorum.LocalCloud.CloudWatch;
 
 /// <summary>An alarm of the applied graph, with the words that CloudWatch has for its settings.</summary>
 /// <param name="Seconds">Length of a period.</param>
-public sealed record Alarm(
+internal sealed record Alarm(
     string Name, string Description, string Metric, string Statistic, string Comparison, double Threshold, int Seconds, int Periods,
     string Missing)
 {

@@ -5,7 +5,7 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>Turns a task launch into what the ECS agent would ask the engine for. Pure.</summary>
-public static class ContainerSpec
+internal static class ContainerSpec
 {
     public const string WorldLabel = "quorum.world", TaskLabel = "quorum.task", SlotLabel = "quorum.slot";
 

@@ -4,7 +4,7 @@ using Docker.DotNet.Models;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>Runs health checks through Podman's native API, because its Docker-compatible API cannot start them.</summary>
-public sealed class Podman(string socketPath)
+internal sealed class Podman(string socketPath)
 {
     public const string HealthCheckNote = "Podman runs no health checks without systemd, so the embedded AWS runs overdue checks itself";
 

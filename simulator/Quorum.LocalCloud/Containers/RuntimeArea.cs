@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Docker.DotNet;
-using Quorum.Images;
+using Quorum.Base.Clients.Docker;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Faults;
 using Quorum.LocalCloud.Foundation;
@@ -15,7 +15,7 @@ namespace Quorum.LocalCloud.Containers;
 /// <param name="Name"><c>containers</c> or <c>simulated</c>.</param>
 /// <param name="Reason">A one-line reason for the selection, which Deploy prints.</param>
 /// <param name="BaseImage">The base image found in the Docker engine, or an empty string for simulated nodes.</param>
-public sealed record RuntimeChoice(string Name, string Reason, string BaseImage = "")
+internal sealed record RuntimeChoice(string Name, string Reason, string BaseImage = "")
 {
     /// <summary>A function that returns the first of the given base images that the engine has. Null for simulated nodes.</summary>
     public Func<IReadOnlyList<string>, Task<string?>>? FirstOfAsync { get; init; }

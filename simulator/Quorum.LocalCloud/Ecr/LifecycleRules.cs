@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Oci;
 namespace Quorum.LocalCloud.Ecr;
 
 /// <param name="CountNumber">More images than this, or older than this many days.</param>
-public sealed record LifecycleSelection(
+internal sealed record LifecycleSelection(
     string TagStatus, string CountType, int CountNumber, string? CountUnit = null, IReadOnlyList<string>? TagPrefixList = null)
 {
     public bool ByAge => CountType == "sinceImagePushed";
@@ -18,12 +18,12 @@ public sealed record LifecycleSelection(
     };
 }
 
-public sealed record LifecycleAction(string Type);
+internal sealed record LifecycleAction(string Type);
 
-public sealed record LifecycleRule(int RulePriority, LifecycleSelection Selection, LifecycleAction Action, string? Description = null);
+internal sealed record LifecycleRule(int RulePriority, LifecycleSelection Selection, LifecycleAction Action, string? Description = null);
 
 /// <summary>A lifecycle policy, read and checked as ECR does. What is not modelled is refused by its name.</summary>
-public sealed record LifecycleRules(IReadOnlyList<LifecycleRule> Rules)
+internal sealed record LifecycleRules(IReadOnlyList<LifecycleRule> Rules)
 {
     private const int MaxLength = 30_720, MaxRules = 50;
 

@@ -5,7 +5,7 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Ecs;
 
 /// <summary>Keeps the ECS model, one entry for each thing with an ARN.</summary>
-public sealed class EcsStore(World world, EcsModel model) : IEntryPart
+internal sealed class EcsStore(World world, EcsModel model) : IEntryPart
 {
     public EcsModel Model => model;
 

@@ -9,7 +9,7 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Ecs;
 
 /// <summary>What this world's registry knows about an image.</summary>
-public interface IImageLookup
+internal interface IImageLookup
 {
     /// <summary>Under the world's lock.</summary>
     /// <param name="reference">As in a task definition: <c>host/repository@sha256:…</c> or <c>host/repository:tag</c>.</param>
@@ -18,7 +18,7 @@ public interface IImageLookup
 
 /// <param name="Config">Null when the image is of another registry, so that nothing is known.</param>
 /// <param name="Failure">Null, or why it cannot be pulled: <c>CannotPullContainerError: …</c>.</param>
-public sealed record ImageLookup(ImageConfig? Config, string? Failure);
+internal sealed record ImageLookup(ImageConfig? Config, string? Failure);
 
 /// <summary>
 /// What the agent does before it creates a container, with the task's execution role: it pulls the image, reads the secrets and opens the

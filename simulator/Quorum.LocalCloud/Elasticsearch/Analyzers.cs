@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
+using Quorum.Features.Declarations.Known;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
-using Quorum.Declarations.Known;
-using Quorum.Images.Config;
-using Quorum.Input.Values;
+using Quorum.Base.Input.Values;
+using Quorum.Features.Declarations.Known;
+using Quorum.Features.Images.Config;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;

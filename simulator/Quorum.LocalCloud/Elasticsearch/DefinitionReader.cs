@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
-using Quorum.Input.Values;
+using Quorum.Base.Input.Values;
+using Quorum.Features.Declarations.Known;
 using Quorum.Models.Elasticsearch;
 using static Quorum.LocalCloud.Elasticsearch.Definitions;
 

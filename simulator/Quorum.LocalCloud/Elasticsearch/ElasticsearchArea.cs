@@ -5,7 +5,7 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>Registers the simulated Elasticsearch nodes, which the simulated ECS then uses as its task runtime.</summary>
-public static class ElasticsearchArea
+internal static class ElasticsearchArea
 {
     public static void Map(WebApplication app, World world)
     {

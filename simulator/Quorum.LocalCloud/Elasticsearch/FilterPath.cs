@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// <summary>
 /// Implements <c>filter_path</c>. In its dotted patterns, <c>*</c> matches within a field name and <c>**</c> matches any depth.
 /// </summary>
-public static partial class FilterPath
+internal static partial class FilterPath
 {
     public static JsonNode Apply(JsonNode node, string patterns)
     {

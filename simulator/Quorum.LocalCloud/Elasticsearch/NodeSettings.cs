@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Quorum.Images.Config;
-using Quorum.Input.Values;
+using Quorum.Base.Input.Values;
+using Quorum.Features.Images.Config;
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 using YamlDotNet.Core;
@@ -12,7 +12,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// Reads a task as the image's entrypoint and the server do: <c>elasticsearch.yml</c>, then the environment (dotted names or
 /// <c>ES_SETTING_…</c>), then the entrypoint's decision on <c>cluster.initial_master_nodes</c>.
 /// </summary>
-public static partial class NodeSettings
+internal static partial class NodeSettings
 {
     public const string VersionLabel = "org.opencontainers.image.version", ConfigLabel = "quorum.config", StepsLabel = "quorum.steps";
     public const string FilesLabel = "quorum.files";

@@ -7,7 +7,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The alias APIs. Each index stores its own aliases, and every change is validated against the aliases of all other indices.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string ChangeAliasesAction = "indices:admin/aliases", WriteIndexField = "is_write_index";
 

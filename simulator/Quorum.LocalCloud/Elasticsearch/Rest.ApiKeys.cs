@@ -6,7 +6,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The API key endpoints. Invalidated and expired keys are still listed, because a real cluster deletes them only after a week.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string ApiKeyPath = "/_security/api_key";
     private const int MaxApiKeyName = 256;

@@ -4,7 +4,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 
 // Archived settings. A restore adds the prefix "archived." to settings that the nodes do not recognize. The index then rejects every
 // settings update that does not remove the archived settings. The same holds for cluster settings, but the next update archives those.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string ArchivedPrefix = "archived.";
 

@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Tables for people: the real server's columns, in its order.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private object CatNodes(RestCall call, ClusterState state)
     {

@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Health, settings, voting exclusions and shutdown records.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private (ClusterState? State, long Revision, ClusterHealth Health) _counted;
 

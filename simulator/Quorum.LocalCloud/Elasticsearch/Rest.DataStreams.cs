@@ -6,7 +6,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The data stream APIs. A stream is stored only as its backing indices, whose names contain the stream name and generation.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string Timestamp = "@timestamp";
     private const string TimestampMapping =

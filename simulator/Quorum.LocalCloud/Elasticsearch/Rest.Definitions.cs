@@ -5,7 +5,7 @@ using static Quorum.LocalCloud.Elasticsearch.Definitions;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The APIs for templates, lifecycle policies and ingest pipelines. All are validated and stored, but pipelines never run.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private Route[] DefinitionRoutes =>
     [

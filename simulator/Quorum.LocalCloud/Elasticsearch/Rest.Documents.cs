@@ -6,7 +6,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Documents by id, one or many at a time.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private static readonly TimeSpan DefaultWriteTimeout = TimeSpan.FromMinutes(1);
 

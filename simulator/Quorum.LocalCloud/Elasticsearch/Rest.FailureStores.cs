@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The failure stores of data streams. Only a rollover creates a failure index, because rejected documents are not redirected to one.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     internal const string FailuresSelector = "::failures";
 

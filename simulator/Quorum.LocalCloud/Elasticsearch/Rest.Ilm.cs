@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The APIs that show and change the ILM step of each index. LifecycleRunner carries the steps out.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string PolicySetting = "index.lifecycle.name";
 

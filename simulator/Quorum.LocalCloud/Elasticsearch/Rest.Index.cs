@@ -1,14 +1,14 @@
 using System.Globalization;
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
-using Quorum.Images.Config;
+using Quorum.Features.Declarations.Known;
+using Quorum.Features.Images.Config;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Indices and their settings.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string CreationDate = "index.creation_date", ProvidedName = "index.provided_name";
 

@@ -1,7 +1,7 @@
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The _license and _xpack APIs, which clients call when they connect. A new cluster has a Basic licence that never expires.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string Basic = "basic";
 

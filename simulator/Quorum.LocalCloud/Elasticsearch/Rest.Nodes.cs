@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // _nodes and _nodes/stats.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     internal const int HeapPercent = 33;
 

@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The APIs that get, close and open an index, read and update its mappings, and list its shard stores.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string WaitParameters = "wait_for_active_shards timeout";
 

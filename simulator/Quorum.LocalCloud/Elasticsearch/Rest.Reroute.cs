@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The _cluster/reroute commands: allocate an empty primary, allocate a stale primary, cancel an allocation, and move a shard copy.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string EmptyPrimary = "allocate_empty_primary", StalePrimary = "allocate_stale_primary";
     private const string CancelCopy = "cancel", MoveCopy = "move";

@@ -6,7 +6,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Selects the indices to restore from a snapshot, and determines their names, settings and aliases after the restore.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string BackingPrefix = ".ds-", ReplicasSetting = "index.number_of_replicas";
 

@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Restores and mounts snapshots. A request is fully validated before anything is changed.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     /// <summary>The master that last restored a global state.</summary>
     internal ElasticsearchNode? LastGlobalRestoreMaster { get; private set; }

@@ -1,7 +1,7 @@
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Every call that simulated nodes answer; any other is refused by its name. The first that fits is taken.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string Cat = "help v h s bytes full_id local active_only expand_wildcards";
     private const string Writing = "refresh wait_for_active_shards timeout routing";

@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Simulated nodes validate and store scripts and search templates, but never run them. _cluster/state lists them.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private Route[] ScriptRoutes =>
     [

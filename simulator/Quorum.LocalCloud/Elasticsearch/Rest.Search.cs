@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // _search, _count, and a search read page by page: it shows what was there at its beginning, whatever is written meanwhile.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const int DefaultHits = 10;
 

@@ -6,7 +6,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The user and role APIs. They do not exist on a node that has security disabled.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private static IEnumerable<string> ReservedUsers => SecurityDocuments.BuiltInUsers.Keys;
 

@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The tokens of Kibana's service account.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string CredentialsPath = $"/_security/service/{ServiceTokens.Account}/credential";
     private const string ServiceAccountActions = "cluster:admin/xpack/security/service_account";

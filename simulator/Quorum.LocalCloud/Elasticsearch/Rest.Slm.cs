@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
-using Quorum.Input.Values;
+using Quorum.Base.Input.Values;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Snapshot lifecycle management: policies, and taking one by hand. The schedule itself is SlmSchedule's.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     /// <summary>The default of <c>slm.health.failed_snapshot_warn_threshold</c>.</summary>
     private const int UnhealthyFailures = 5;

@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Repositories and snapshots; the documents of a snapshot are in its repository's files.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     internal static readonly TimeSpan SnapshotDuration = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(1);

@@ -3,7 +3,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // _cluster/state, and _cluster/allocation/explain.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private static readonly string[] StateMetrics = ["master_node", "version", "nodes", "metadata", "routing_table", "customs"];
 

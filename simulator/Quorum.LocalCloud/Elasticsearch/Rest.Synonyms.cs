@@ -1,12 +1,12 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations.Known;
+using Quorum.Features.Declarations.Known;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Simulated nodes validate and store synonym sets, but searches do not use them. The sets are stored in the cluster state, whereas a real
 // node uses a system index.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const int MaxSynonyms = 10_000, DefaultSynonymPageSize = 10;
 

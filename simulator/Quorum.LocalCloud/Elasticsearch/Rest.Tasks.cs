@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // The _tasks API. The only tasks that are modelled are writes that wait for a shard.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const string ShardBulkAction = $"{Bulk}[s]";
 

@@ -6,7 +6,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 // Validates the name, password and other fields of a user or role, as Elasticsearch does.
-public sealed partial class Rest
+internal sealed partial class Rest
 {
     private const int MinPasswordLength = 6, MaxSecurityName = 507;
 

@@ -10,7 +10,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// as <c>master_timeout</c> says.
 /// </summary>
 /// <param name="files">Where the snapshots' documents are.</param>
-public sealed partial class Rest(World world, ClusterModel model, NodeSecurities securities, SnapshotFiles files)
+internal sealed partial class Rest(World world, ClusterModel model, NodeSecurities securities, SnapshotFiles files)
 {
     private const string BuildHash = "simulated";
 

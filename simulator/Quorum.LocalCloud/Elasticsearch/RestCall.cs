@@ -7,7 +7,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>One REST request to one node, read as Elasticsearch reads it.</summary>
-public sealed class RestCall(ElasticsearchNode node, HttpRequest request, string body, CancellationToken cancellation)
+internal sealed class RestCall(ElasticsearchNode node, HttpRequest request, string body, CancellationToken cancellation)
 {
     // Understood on every API.
     private static readonly string[] Common = ["pretty", "human", "error_trace", "filter_path", "format", "master_timeout"];
@@ -118,7 +118,7 @@ public sealed class RestCall(ElasticsearchNode node, HttpRequest request, string
 }
 
 /// <param name="Json">Null with <paramref name="Text"/> null: an empty body.</param>
-public sealed record RestReply(int Status, JsonNode? Json, string? Text = null, bool Pretty = false)
+internal sealed record RestReply(int Status, JsonNode? Json, string? Text = null, bool Pretty = false)
 {
     private static readonly JsonSerializerOptions WithoutNulls = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
@@ -130,7 +130,7 @@ public sealed record RestReply(int Status, JsonNode? Json, string? Text = null, 
 }
 
 /// <summary>An error in Elasticsearch's shape.</summary>
-public sealed class RestError(int status, string type, string? reason, params (string Key, JsonNode? Value)[] more)
+internal sealed class RestError(int status, string type, string? reason, params (string Key, JsonNode? Value)[] more)
     : Exception($"{type}: {reason}")
 {
     public int Status { get; } = status;

@@ -14,7 +14,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// Runs Elasticsearch tasks as nodes of the model: each with an HTTP listener while its port is open, its data on the
 /// slot's volume folder. All calls happen under the world's lock.
 /// </summary>
-public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
+internal sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
 {
     private readonly World _world;
     private const int Killed = 137;

@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Quorum.Input.Values;
+using Quorum.Base.Input.Values;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>Takes the snapshots of lifecycle policies at their time and deletes the expired ones.</summary>
-public sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles files)
+internal sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles files)
 {
     private const string RetentionSchedule = "slm.retention_schedule", EachNight = "0 30 1 * * ?";
 

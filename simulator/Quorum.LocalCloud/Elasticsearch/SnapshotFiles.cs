@@ -13,7 +13,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 /// <param name="launchOf">The task a node runs in; null once it has ended.</param>
 /// <param name="bucketOf">Folder that plays a bucket, for a task whose role may use it; else null.</param>
-public sealed class SnapshotFiles(
+internal sealed class SnapshotFiles(
     Func<ElasticsearchNode, TaskLaunch?> launchOf, Func<TaskLaunch, SnapshotRepository, string?> bucketOf, Func<DateTimeOffset> now)
 {
     private const string Bucket = "s3://", InfoExtension = ".info", StateExtension = ".state";

@@ -8,7 +8,7 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Faults;
 
 /// <summary>Faults that strike a slot's node directly, without going through ECS.</summary>
-public enum NodeFault
+internal enum NodeFault
 {
     /// <summary>SIGKILL.</summary>
     Kill,
@@ -27,7 +27,7 @@ public enum NodeFault
 }
 
 /// <summary>One per task runtime; found in the world by this type.</summary>
-public interface INodeFaults
+internal interface INodeFaults
 {
     /// <exception cref="RefusedException">
     /// No node runs there, or this machine cannot do it; the message says which and why.

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-
 using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Faults;

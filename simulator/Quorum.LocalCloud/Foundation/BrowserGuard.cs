@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Foundation;
 /// Refuses what a web page in this machine's browser sends. A page may post to any port of loopback, and with a DNS name of its own that
 /// resolves to loopback it could read the answers too.
 /// </summary>
-public static class BrowserGuard
+internal static class BrowserGuard
 {
     /// <summary>Nobody can register a name below it on the internet. The slots' private names end in it.</summary>
     private const string PrivateNames = ".internal";

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Quorum.LocalCloud.Foundation;
 
 /// <summary>JSON as AWS writes it, and Quorum's own interface <c>/_quorum/…</c>.</summary>
-public static class HostJson
+internal static class HostJson
 {
     /// <summary>
     /// Leaves out what is null, names enums <c>IN_PROGRESS</c>, gives times as seconds, and escapes only what JSON requires: no browser
@@ -54,7 +54,7 @@ public static class HostJson
 }
 
 /// <summary>Something cannot be done, in the present state or on this machine; the message says what and why.</summary>
-public sealed class RefusedException(string message, int status = StatusCodes.Status409Conflict) : Exception(message)
+internal sealed class RefusedException(string message, int status = StatusCodes.Status409Conflict) : Exception(message)
 {
     public int Status { get; } = status;
 }

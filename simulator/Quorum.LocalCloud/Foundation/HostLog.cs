@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Foundation;
 /// <summary>
 /// Lines of <c>log.txt</c>: UTC time and text. Never given a secret. Rotated once, so the folder cannot grow without bound.
 /// </summary>
-public sealed class HostLog : IDisposable
+internal sealed class HostLog : IDisposable
 {
     private const long MaxBytes = 8L << 20;
     private readonly Lock _gate = new();

@@ -7,7 +7,7 @@ namespace Quorum.LocalCloud.Foundation;
 /// <param name="IdleTimeout">Ends itself after this long without a request.</param>
 /// <param name="Background">Leaves the terminal, and ignores SIGINT and SIGHUP: Ctrl+C in a build must not end the cluster.</param>
 /// <param name="Seed">Seed of all random numbers.</param>
-public sealed record HostOptions(string Folder, int Port, string Runtime, TimeSpan IdleTimeout, bool Background, ulong Seed)
+internal sealed record HostOptions(string Folder, int Port, string Runtime, TimeSpan IdleTimeout, bool Background, ulong Seed)
 {
     /// <summary>Base images for containers, best first. The tasks run as containers when the Docker engine has one of them.</summary>
     public IReadOnlyList<string> BaseImages { get; init; } = [];
@@ -65,13 +65,13 @@ public sealed record HostOptions(string Folder, int Port, string Runtime, TimeSp
 }
 
 /// <summary>Exit codes of the process, so that a caller need not parse text.</summary>
-public static class ExitCodes
+internal static class ExitCodes
 {
     public const int Ok = 0, BadInput = 2, PortTaken = 3, DamagedState = 4, FolderUnusable = 5;
 }
 
 /// <summary>The process cannot start. <see cref="Exception.Message"/> says in one line why, and what to do.</summary>
-public sealed class HostStartException(int exitCode, string message) : Exception(message)
+internal sealed class HostStartException(int exitCode, string message) : Exception(message)
 {
     public int ExitCode { get; } = exitCode;
 }

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Quorum.LocalCloud.Foundation;
 
 /// <summary>A small part of the state, kept whole: each change writes all of it.</summary>
-public interface IStatePart
+internal interface IStatePart
 {
     /// <summary>Name in the journal, e.g. <c>iam</c>.</summary>
     string Name { get; }
@@ -16,7 +16,7 @@ public interface IStatePart
 }
 
 /// <summary>A part that grows. It is kept entry by entry, so a change costs only what changed.</summary>
-public interface IEntryPart
+internal interface IEntryPart
 {
     /// <summary>Name in the journal, e.g. <c>ecs</c>.</summary>
     string Name { get; }

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Foundation;
 /// changes outweigh the snapshot before them, a new snapshot replaces both. A change is answered only after <see cref="SavedAsync"/>, so it
 /// survives a kill.
 /// </summary>
-public sealed class StateStore(World world) : IDisposable
+internal sealed class StateStore(World world) : IDisposable
 {
     private static readonly JsonWriterOptions Compact = new()
     {

@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Foundation;
 /// Everything in one embedded AWS: all models, one lock, and one event queue driven by the real clock. Models are read and changed only
 /// inside <see cref="Do{T}"/>, and nothing waits for I/O there.
 /// </summary>
-public sealed class World : IStatePart, IDisposable
+internal sealed class World : IStatePart, IDisposable
 {
     public const string Account = "000000000000";
 

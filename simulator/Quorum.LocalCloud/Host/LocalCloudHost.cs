@@ -11,7 +11,7 @@ using Quorum.LocalCloud.Protocol;
 namespace Quorum.LocalCloud.Host;
 
 /// <summary>One running embedded AWS. The process has one; tests start as many as they like, each with its own folder and port 0.</summary>
-public sealed class LocalCloudHost : IAsyncDisposable
+internal sealed class LocalCloudHost : IAsyncDisposable
 {
     private static readonly TimeSpan IdleCheckInterval = TimeSpan.FromSeconds(30), FolderCheckInterval = TimeSpan.FromSeconds(2);
     private readonly WebApplication _app;

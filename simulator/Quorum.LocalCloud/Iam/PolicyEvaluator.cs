@@ -5,13 +5,13 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.LocalCloud.Iam;
 
-public enum Ruling { Allowed, NotAllowed, ExplicitlyDenied }
+internal enum Ruling { Allowed, NotAllowed, ExplicitlyDenied }
 
 /// <summary>
 /// IAM's evaluation of policy documents, pure: an explicit deny wins, then one allow is enough. A condition operator that is not known here
 /// never lets anything through: an allow with it does not hold, a deny with it does.
 /// </summary>
-public static class PolicyEvaluator
+internal static class PolicyEvaluator
 {
     /// <summary>Each call of a role is judged by all its policies, so a policy is parsed only once.</summary>
     private static readonly ConditionalWeakTable<string, IEnumerable<JsonObject>> Parsed = [];

@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Iam;
 /// <param name="Trust">Who may take it on, as a policy document.</param>
 /// <param name="Policies">Documents of inline and attached policies.</param>
 /// <param name="Boundary">Document of the permissions boundary; null when it has none.</param>
-public sealed record Role(string Name, string Trust, IReadOnlyList<string> Policies, string? Boundary)
+internal sealed record Role(string Name, string Trust, IReadOnlyList<string> Policies, string? Boundary)
 {
     public const int DefaultSessionSeconds = 3600;
 
@@ -27,11 +27,11 @@ public sealed record Role(string Name, string Trust, IReadOnlyList<string> Polic
 
 /// <param name="Profiles">Instance profile → role.</param>
 /// <param name="Providers">OpenID Connect provider's address → audiences it is registered with.</param>
-public sealed record Identities(
+internal sealed record Identities(
     IReadOnlyList<Role> Roles, IReadOnlyDictionary<string, string> Profiles, IReadOnlyDictionary<string, string[]> Providers);
 
 /// <summary>The roles and instance profiles of the applied graph. This AWS has no IAM interface to make others.</summary>
-public sealed class RoleStore(World world) : IStatePart
+internal sealed class RoleStore(World world) : IStatePart
 {
     private Identities _all = new([], new Dictionary<string, string>(), new Dictionary<string, string[]>());
 

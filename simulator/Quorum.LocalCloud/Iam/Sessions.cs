@@ -5,14 +5,14 @@ namespace Quorum.LocalCloud.Iam;
 
 /// <param name="Arn">As GetCallerIdentity tells: <c>arn:aws:sts::…:assumed-role/role/session</c>.</param>
 /// <param name="Token">Sent beside the signature.</param>
-public sealed record Session(
+internal sealed record Session(
     string AccessKeyId, string Role, string Arn, string UserId, DateTimeOffset Expires, string Secret, string Token);
 
 /// <summary>
 /// Sessions of roles taken on since this process began. Calls signed with their keys have the role's rights and no others; the only other
 /// key is the administrator's, as whom the pipeline runs on this machine.
 /// </summary>
-public sealed class Sessions(World world)
+internal sealed class Sessions(World world)
 {
     private readonly Dictionary<string, Session> _byKey = new(StringComparer.Ordinal);
 

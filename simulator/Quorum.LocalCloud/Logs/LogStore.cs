@@ -4,10 +4,10 @@ using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Logs;
 
-public sealed record LogEvent(long Timestamp, string Message, long IngestedAt);
+internal sealed record LogEvent(long Timestamp, string Message, long IngestedAt);
 
 /// <summary>The last events of a stream. Each has a number, counted from the stream's begin.</summary>
-public sealed class LogStream
+internal sealed class LogStream
 {
     /// <summary>Number of the first event that is still kept.</summary>
     public long First { get; set; }
@@ -16,7 +16,7 @@ public sealed class LogStream
 }
 
 /// <summary>CloudWatch Logs: groups, streams and the last events of each.</summary>
-public sealed class LogStore(World world) : IEntryPart
+internal sealed class LogStore(World world) : IEntryPart
 {
     private const int MaxEventsPerStream = 2000;
     private const string GroupKind = "group", StreamKind = "stream", EventKind = "event";

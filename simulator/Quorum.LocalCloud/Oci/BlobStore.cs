@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Oci;
 /// Blobs by digest, one file each, shared by all repositories. A file under its final name is complete and has that digest: content is
 /// hashed while it is written elsewhere and only then renamed.
 /// </summary>
-public sealed class BlobStore : IAsyncDisposable
+internal sealed class BlobStore : IAsyncDisposable
 {
     private readonly string _blobs, _uploading;
     private readonly ConcurrentDictionary<string, BlobUpload> _uploads = new(StringComparer.Ordinal);
@@ -102,7 +102,7 @@ public sealed class BlobStore : IAsyncDisposable
 }
 
 /// <summary>One upload under way: bytes go to a file of its own and are hashed on the way, so that finishing reads nothing again.</summary>
-public sealed class BlobUpload : IDisposable
+internal sealed class BlobUpload : IDisposable
 {
     private const int BufferBytes = 1 << 20;
     private readonly SHA256 _hash = SHA256.Create();

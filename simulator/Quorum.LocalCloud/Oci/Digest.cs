@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace Quorum.LocalCloud.Oci;
 
 /// <summary>Content digests, <c>sha256:&lt;64 lower-case hex&gt;</c>: the one algorithm ECR takes.</summary>
-public static partial class Digest
+internal static partial class Digest
 {
     private const string Prefix = "sha256:";
 

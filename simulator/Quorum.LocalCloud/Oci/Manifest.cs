@@ -5,13 +5,13 @@ namespace Quorum.LocalCloud.Oci;
 
 /// <summary>Reference to content from a manifest.</summary>
 /// <param name="Urls">A layer with addresses of its own is never pushed.</param>
-public sealed record Descriptor(
+internal sealed record Descriptor(
     string MediaType, string Digest, long Size, IReadOnlyList<string>? Urls = null, JsonObject? Platform = null);
 
 /// <summary>What the registry needs to know of a manifest or index; the bytes themselves are kept as they came.</summary>
 /// <param name="Config">Null on an index.</param>
 /// <param name="Manifests">Null on an image.</param>
-public sealed record Manifest(
+internal sealed record Manifest(
     int SchemaVersion, string? MediaType = null, Descriptor? Config = null, IReadOnlyList<Descriptor>? Layers = null,
     IReadOnlyList<Descriptor>? Manifests = null, Descriptor? Subject = null, string? ArtifactType = null)
 {

@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Oci;
 
 /// <summary>A refusal as the distribution protocol words it: status, one of its error codes, and ECR's message.</summary>
-public sealed class OciException(int status, string code, string message) : Exception(message)
+internal sealed class OciException(int status, string code, string message) : Exception(message)
 {
     public int Status { get; } = status;
 
@@ -28,7 +28,7 @@ public sealed class OciException(int status, string code, string message) : Exce
 }
 
 /// <summary>ECR's quotas and names.</summary>
-public static partial class RegistryLimits
+internal static partial class RegistryLimits
 {
     public const long MaxLayerBytes = 52_000L << 20;
     public const int MaxManifestBytes = 4 << 20, MaxManifestEntries = 4096;

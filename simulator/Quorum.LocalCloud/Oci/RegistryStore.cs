@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Oci;
 /// <summary>A repository's tag mutability.</summary>
 /// <param name="Mode">MUTABLE, IMMUTABLE, MUTABLE_WITH_EXCLUSION or IMMUTABLE_WITH_EXCLUSION.</param>
 /// <param name="Exclusions">Wildcard filters (<c>*</c> is any text): tags that behave the other way round.</param>
-public sealed record TagMutability(string Mode, IReadOnlyList<string> Exclusions)
+internal sealed record TagMutability(string Mode, IReadOnlyList<string> Exclusions)
 {
     public static readonly IReadOnlyList<string> Modes = ["MUTABLE", "IMMUTABLE", "MUTABLE_WITH_EXCLUSION", "IMMUTABLE_WITH_EXCLUSION"];
 
@@ -17,7 +17,7 @@ public sealed record TagMutability(string Mode, IReadOnlyList<string> Exclusions
 }
 
 /// <summary>A repository with its settings. Read and changed only under the world's lock.</summary>
-public sealed class Repository
+internal sealed class Repository
 {
     public required string Name { get; init; }
 
@@ -52,18 +52,18 @@ public sealed class Repository
 /// <param name="Size">Compressed bytes of config and layers; of the largest image for an index.</param>
 /// <param name="References">Blobs (image) or manifests (index) it refers to.</param>
 /// <param name="Scan">Null when it was not scanned.</param>
-public sealed record Image(
+internal sealed record Image(
     string Digest, string MediaType, string? ArtifactType, string? Subject, int ManifestSize, long Size, DateTimeOffset PushedAt,
     IReadOnlyList<string> References, ImageScan? Scan);
 
 /// <summary>A scan is complete at once and finds nothing.</summary>
-public sealed record ImageScan(DateTimeOffset At);
+internal sealed record ImageScan(DateTimeOffset At);
 
 /// <summary>
 /// The registry's repositories and images, on top of the blob store. ECR's API and the distribution protocol share it. Used under the
 /// world's lock; a change is answered when it is on disk.
 /// </summary>
-public sealed class RegistryStore : IEntryPart
+internal sealed class RegistryStore : IEntryPart
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
     private const string Settings = "repository", BlobKey = "blob", ImageKey = "image", TagKey = "tag";

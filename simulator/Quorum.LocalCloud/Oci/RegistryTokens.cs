@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Oci;
 /// stays good over a restart.
 /// </summary>
 /// <param name="keyFile">Holds the key; made when it does not exist.</param>
-public sealed class RegistryTokens(string keyFile, Func<DateTimeOffset> now)
+internal sealed class RegistryTokens(string keyFile, Func<DateTimeOffset> now)
 {
     public const string UserName = "AWS";
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);

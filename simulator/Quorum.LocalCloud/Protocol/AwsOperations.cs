@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Protocol;
 /// <summary>An error as AWS gives it.</summary>
 /// <param name="code">The JSON <c>__type</c> or the XML <c>Code</c>.</param>
 /// <param name="status">HTTP status.</param>
-public sealed class AwsException(string code, string message, int status = 400) : Exception(message)
+internal sealed class AwsException(string code, string message, int status = 400) : Exception(message)
 {
     public string Code { get; } = code;
 
@@ -21,7 +21,7 @@ public sealed class AwsException(string code, string message, int status = 400) 
 /// <param name="Action">E.g. <c>ecs:UpdateService</c>.</param>
 /// <param name="Resource">ARN, or <c>*</c> for an action without a resource level: a policy that names resources does not allow it.</param>
 /// <param name="Context">Condition key → value that this right brings besides those of every call.</param>
-public sealed record Right(string Action, string Resource, IReadOnlyDictionary<string, string> Context)
+internal sealed record Right(string Action, string Resource, IReadOnlyDictionary<string, string> Context)
 {
     public const string Any = "*";
 
@@ -33,7 +33,7 @@ public sealed record Right(string Action, string Resource, IReadOnlyDictionary<s
 /// <summary>A call of either protocol. In the query protocol a list is an object with the members <c>1</c>, <c>2</c> …</summary>
 /// <param name="Region">From the signature's credential scope.</param>
 /// <param name="AccessKeyId">From the signature.</param>
-public sealed record AwsRequest(World World, string Operation, string Region, string AccessKeyId, JsonObject Body)
+internal sealed record AwsRequest(World World, string Operation, string Region, string AccessKeyId, JsonObject Body)
 {
     /// <summary>Ends when what the call changed is on disk, just before the caller hears of it.</summary>
     public Task Answered { get; init; } = Task.CompletedTask;
@@ -79,7 +79,7 @@ public sealed record AwsRequest(World World, string Operation, string Region, st
 }
 
 /// <summary>How a service names what belongs to a page, and its errors.</summary>
-public sealed record PageForm(string Size, string Token, string WrongSize, string WrongToken)
+internal sealed record PageForm(string Size, string Token, string WrongSize, string WrongToken)
 {
     public static readonly PageForm
         Usual = new("maxResults", "nextToken", "InvalidParameterException", "InvalidParameterException"),
@@ -88,7 +88,7 @@ public sealed record PageForm(string Size, string Token, string WrongSize, strin
 }
 
 /// <summary>All operations that this AWS answers. Any other is refused by name.</summary>
-public sealed class AwsOperations
+internal sealed class AwsOperations
 {
     private readonly Dictionary<(string Target, string Operation), Func<AwsRequest, object?>> _handlers = [];
     private readonly Dictionary<string, (string Name, Func<AwsRequest, IReadOnlyList<Right>?> Rights)> _services = [];

@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Resources;
 /// What an instance type registers with ECS: CPU units and the MiB left after kernel and agent. Source: EC2's type table.
 /// </summary>
 /// <param name="Arm">Graviton.</param>
-public sealed partial record InstanceCapacity(int Cpu, int MemoryMiB, bool Arm)
+internal sealed partial record InstanceCapacity(int Cpu, int MemoryMiB, bool Arm)
 {
     private const int UnitsPerCpu = 1024, MiBPerGiB = 1024;
 

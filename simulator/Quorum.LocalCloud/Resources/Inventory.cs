@@ -14,7 +14,7 @@ namespace Quorum.LocalCloud.Resources;
 /// <param name="Capabilities">The capabilities that the ECS agent registers, or null if they are unknown.</param>
 /// <param name="ReportsBytes">Whether the start-up script publishes <c>DiskUsedBytes</c> and the metrics that were introduced with
 /// it.</param>
-public sealed record TemplateVersion(
+internal sealed record TemplateVersion(
     long Number, string Content, string Type, string ImageId, string Profile, string[]? Capabilities = null, bool ReportsBytes = false)
 {
     /// <summary>Whether the start-up script reports the age of each repository's snapshots in minutes.</summary>
@@ -22,14 +22,14 @@ public sealed record TemplateVersion(
 }
 
 /// <param name="Versions">The template's versions, numbered from 1. The latest is the default version, as configured in infra/.</param>
-public sealed record InventoryTemplate(
+internal sealed record InventoryTemplate(
     string Id, string Name, SortedDictionary<string, string> Tags, DateTimeOffset CreatedAt, List<TemplateVersion> Versions)
 {
     public TemplateVersion Latest => Versions[^1];
 }
 
 /// <summary>The settings with which a single-instance Auto Scaling group launches its next instance.</summary>
-public sealed record GroupTemplate(string TemplateId, long Version)
+internal sealed record GroupTemplate(string TemplateId, long Version)
 {
     /// <summary>The name of the Auto Scaling group. Null in state that was saved before this property existed.</summary>
     public string? Name { get; init; }
@@ -65,7 +65,7 @@ public sealed record GroupTemplate(string TemplateId, long Version)
 
 /// <summary>An EC2 instance in an Auto Scaling group. A slot's instance is also an ECS container instance.</summary>
 /// <param name="Slot">The name of the slot. Empty for an instance that belongs to no slot, such as the bastion.</param>
-public sealed record InventoryInstance(
+internal sealed record InventoryInstance(
     string Id, string Name, string Slot, string Cluster, string Zone, string SubnetId, string Address, DateTimeOffset LaunchedAt,
     SortedDictionary<string, string> Tags)
 {
@@ -113,7 +113,7 @@ public sealed record InventoryInstance(
     };
 }
 
-public sealed record InventoryVolume(
+internal sealed record InventoryVolume(
     string Id, string Slot, string Zone, int SizeGiB, string Type, bool Encrypted, SortedDictionary<string, string> Tags,
     DateTimeOffset CreatedAt)
 {
@@ -128,11 +128,11 @@ public sealed record InventoryVolume(
     internal string Group => Resources.Site.Key(Site, Slot);
 }
 
-public sealed record EbsSnapshot(string Id, DateTimeOffset StartedAt);
+internal sealed record EbsSnapshot(string Id, DateTimeOffset StartedAt);
 
 /// <summary>A network load balancer with its one listener and target group.</summary>
 /// <param name="Slots">The keys of the Auto Scaling groups that register their instances as targets.</param>
-public sealed record InventoryBalancer(
+internal sealed record InventoryBalancer(
     int Port, int TargetPort, int CheckPort, int CheckSeconds, int Threshold, IReadOnlyList<string> Slots)
 {
     public bool HasSameConfigAs(InventoryBalancer? other) =>
@@ -140,7 +140,7 @@ public sealed record InventoryBalancer(
 }
 
 /// <summary>The EC2 resources of the account. Slots are identified by <see cref="Site.Key(string)"/>.</summary>
-public sealed class Inventory(World world) : IStatePart
+internal sealed class Inventory(World world) : IStatePart
 {
     private const int BalancerOctet = 10, FirstHost = 11, LastHost = 254, HashBytes = 8;
     private Contents _all = new();

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Quorum.LocalCloud.Resources;
 
 /// <summary>One stack's part of the account. Each cluster has its own network, and different clusters use the same slot names.</summary>
-public class Site
+internal class Site
 {
     /// <summary>The position of the stack in the account, starting at 0.</summary>
     public int Number { get; init; }

@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Ssm;
 
 /// <summary>One parameter, as its latest version has it.</summary>
-public sealed record Parameter
+internal sealed record Parameter
 {
     public const string Secure = "SecureString";
 
@@ -29,7 +29,7 @@ public sealed record Parameter
 }
 
 /// <summary>SSM parameters. Secure ones are encrypted in memory and on disk; only an asked-for decryption makes them plain.</summary>
-public sealed class ParameterStore(World world) : IEntryPart
+internal sealed class ParameterStore(World world) : IEntryPart
 {
     private const string PublicNames = "/aws/service/", PublicImages = PublicNames + "ecs/optimized-ami/amazon-linux-2023/";
     private const int KeptVersions = 100;

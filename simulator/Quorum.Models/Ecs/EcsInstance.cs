@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Quorum.Models.Ecs;
 
 /// <summary>A cluster and everything in it. Iteration order is the order of creation, so that runs repeat.</summary>
-public sealed record EcsCluster(string Arn, string Name, DateTimeOffset CreatedAt)
+internal sealed record EcsCluster(string Arn, string Name, DateTimeOffset CreatedAt)
 {
     /// <summary>The tags that calls of the API have set, or null if there are none.</summary>
     public Dictionary<string, string>? Tags { get; set; }
@@ -16,10 +16,10 @@ public sealed record EcsCluster(string Arn, string Name, DateTimeOffset CreatedA
     [JsonIgnore] public Dictionary<string, EcsTask> Tasks { get; } = new(StringComparer.Ordinal);
 }
 
-public enum EcsInstanceStatus { Active, Draining, Inactive }
+internal enum EcsInstanceStatus { Active, Draining, Inactive }
 
 /// <summary>What registers as a container instance.</summary>
-public sealed record EcsInstanceSpec
+internal sealed record EcsInstanceSpec
 {
     /// <summary><c>i-…</c>.</summary>
     public required string Ec2InstanceId { get; init; }
@@ -43,7 +43,7 @@ public sealed record EcsInstanceSpec
 }
 
 /// <summary>A container instance as the control plane and its agent see it.</summary>
-public sealed class EcsInstance
+internal sealed class EcsInstance
 {
     /// <summary>Ports the agent and the engine keep for themselves.</summary>
     public static readonly IReadOnlyList<int> ReservedPorts = [22, 2375, 2376, 51678, 51679];

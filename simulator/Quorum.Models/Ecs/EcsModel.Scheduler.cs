@@ -1,6 +1,6 @@
 namespace Quorum.Models.Ecs;
 
-public sealed partial class EcsModel
+internal sealed partial class EcsModel
 {
     private const int MaxThrottleDoublings = 20;
 

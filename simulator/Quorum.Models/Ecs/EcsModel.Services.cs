@@ -1,6 +1,6 @@
 namespace Quorum.Models.Ecs;
 
-public sealed partial class EcsModel
+internal sealed partial class EcsModel
 {
     /// <summary>By name or ARN. An INACTIVE one is found until another takes its name.</summary>
     public static EcsService? FindService(EcsCluster cluster, string nameOrArn)

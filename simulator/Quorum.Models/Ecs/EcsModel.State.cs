@@ -4,9 +4,9 @@ using System.Text.Json.Serialization;
 namespace Quorum.Models.Ecs;
 
 /// <summary>What a model consists of, in an order in which each kind refers to earlier ones only.</summary>
-public enum EcsKind { Definition, Cluster, Instance, Service, Task }
+internal enum EcsKind { Definition, Cluster, Instance, Service, Task }
 
-public sealed partial class EcsModel
+internal sealed partial class EcsModel
 {
     /// <summary>How the parts of a model are kept: each by itself, with the ARNs of what it refers to.</summary>
     public static readonly JsonSerializerOptions Json = new()

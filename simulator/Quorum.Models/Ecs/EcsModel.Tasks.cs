@@ -1,6 +1,6 @@
 namespace Quorum.Models.Ecs;
 
-public sealed partial class EcsModel
+internal sealed partial class EcsModel
 {
     private static readonly IReadOnlyDictionary<string, string> NoVariables = new Dictionary<string, string>();
     private const int KilledExitCode = 137;

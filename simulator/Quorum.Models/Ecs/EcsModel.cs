@@ -7,7 +7,7 @@ namespace Quorum.Models.Ecs;
 /// Synchronous and single-threaded; every consequence is an action in the event queue, so two runs with equal inputs are equal.
 /// The runtime's answers come in through <see cref="ITaskEvents"/>.
 /// </summary>
-public sealed partial class EcsModel(
+internal sealed partial class EcsModel(
     EventQueue queue, SeededRandom random, EcsTimings timings, EcsOptions options, ITaskRuntime runtime,
     ITaskPreparation? preparation = null)
     : ITaskEvents

@@ -6,7 +6,7 @@ namespace Quorum.Models.Ecs;
 /// <c>memberOf</c> with an expression. Of the cluster query language it knows what binds a service to its slot,
 /// <c>attribute:NAME == VALUE</c>, and refuses the rest.
 /// </summary>
-public sealed partial record EcsPlacementConstraint(string Type, string? Expression)
+internal sealed partial record EcsPlacementConstraint(string Type, string? Expression)
 {
     private readonly (string Name, string Value)? _wanted =
         Equality.Match(Expression ?? "") is { Success: true, Groups: var found } ? (found["name"].Value, found["value"].Value) : null;

@@ -2,15 +2,15 @@ using System.Text.Json.Serialization;
 
 namespace Quorum.Models.Ecs;
 
-public enum EcsServiceStatus { Active, Draining, Inactive }
+internal enum EcsServiceStatus { Active, Draining, Inactive }
 
-public enum EcsRolloutState { InProgress, Completed, Failed }
+internal enum EcsRolloutState { InProgress, Completed, Failed }
 
 /// <summary>Bounds and breaker of a service's deployments.</summary>
 /// <param name="MinimumHealthyPercent">Of the desired count, rounded up.</param>
 /// <param name="MaximumPercent">Of the desired count, rounded down.</param>
 /// <param name="Rollback">ECS would return to the last completed deployment by itself. Not modelled, so it must be false.</param>
-public sealed record EcsDeploymentConfiguration(int MinimumHealthyPercent, int MaximumPercent, bool CircuitBreaker, bool Rollback)
+internal sealed record EcsDeploymentConfiguration(int MinimumHealthyPercent, int MaximumPercent, bool CircuitBreaker, bool Rollback)
 {
     public static readonly EcsDeploymentConfiguration Default = new(100, 200, false, false);
 
@@ -23,7 +23,7 @@ public sealed record EcsDeploymentConfiguration(int MinimumHealthyPercent, int M
 }
 
 /// <summary>What CreateService is given, with the changes by UpdateService.</summary>
-public sealed record EcsServiceSpec
+internal sealed record EcsServiceSpec
 {
     public required string Name { get; init; }
 
@@ -45,7 +45,7 @@ public sealed record EcsServiceSpec
 }
 
 /// <summary>What UpdateService is given; null leaves a thing as it is.</summary>
-public sealed record EcsServiceUpdate
+internal sealed record EcsServiceUpdate
 {
     public int? DesiredCount { get; init; }
 
@@ -60,12 +60,12 @@ public sealed record EcsServiceUpdate
     public string? Document { get; init; }
 }
 
-public sealed record EcsServiceEvent(string Id, DateTimeOffset CreatedAt, string Message);
+internal sealed record EcsServiceEvent(string Id, DateTimeOffset CreatedAt, string Message);
 
 /// <summary>
 /// One deployment of a service. The first of <see cref="EcsService.Deployments"/> is PRIMARY, the others are ACTIVE (draining).
 /// </summary>
-public sealed class EcsDeployment
+internal sealed class EcsDeployment
 {
     /// <summary><c>ecs-svc/…</c>.</summary>
     public required string Id { get; init; }
@@ -99,7 +99,7 @@ public sealed class EcsDeployment
 }
 
 /// <summary>A service and its deployments.</summary>
-public sealed class EcsService
+internal sealed class EcsService
 {
     public const int MaxEvents = 100;
 

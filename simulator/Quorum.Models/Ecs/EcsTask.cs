@@ -3,15 +3,15 @@ using System.Text.Json.Serialization;
 namespace Quorum.Models.Ecs;
 
 /// <summary>Life of a task, in order; names are the wire's in upper case.</summary>
-public enum EcsTaskStatus { Provisioning, Pending, Activating, Running, Deactivating, Stopping, Deprovisioning, Stopped }
+internal enum EcsTaskStatus { Provisioning, Pending, Activating, Running, Deactivating, Stopping, Deprovisioning, Stopped }
 
-public enum EcsHealth { Unknown, Healthy, Unhealthy }
+internal enum EcsHealth { Unknown, Healthy, Unhealthy }
 
 /// <summary>Why a task stopped, as on the wire.</summary>
-public enum EcsStopCode { TaskFailedToStart, EssentialContainerExited, UserInitiated, ServiceSchedulerInitiated, TerminationNotice }
+internal enum EcsStopCode { TaskFailedToStart, EssentialContainerExited, UserInitiated, ServiceSchedulerInitiated, TerminationNotice }
 
 /// <summary>One task: its place, its state and how it ended.</summary>
-public sealed class EcsTask
+internal sealed class EcsTask
 {
     public static readonly TimeSpan DefaultStopTimeout = TimeSpan.FromSeconds(30);
 

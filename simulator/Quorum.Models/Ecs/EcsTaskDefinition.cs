@@ -5,7 +5,7 @@ namespace Quorum.Models.Ecs;
 /// <summary>
 /// One container of a task definition: what scheduling and launching need. The rest stays in <see cref="EcsTaskDefinitionSpec.Document"/>.
 /// </summary>
-public sealed record EcsContainerSpec
+internal sealed record EcsContainerSpec
 {
     public required string Name { get; init; }
 
@@ -57,7 +57,7 @@ public sealed record EcsContainerSpec
 }
 
 /// <summary>What <see cref="EcsModel.RegisterTaskDefinition"/> is given.</summary>
-public sealed record EcsTaskDefinitionSpec
+internal sealed record EcsTaskDefinitionSpec
 {
     public required string Family { get; init; }
 
@@ -81,7 +81,7 @@ public sealed record EcsTaskDefinitionSpec
 }
 
 /// <summary>One revision of a family.</summary>
-public sealed record EcsTaskDefinition(string Arn, int Revision, EcsTaskDefinitionSpec Spec, DateTimeOffset RegisteredAt)
+internal sealed record EcsTaskDefinition(string Arn, int Revision, EcsTaskDefinitionSpec Spec, DateTimeOffset RegisteredAt)
 {
     public string Family => Spec.Family;
 

@@ -3,7 +3,7 @@ namespace Quorum.Models.Ecs;
 /// <summary>
 /// How long each step takes in virtual time. <see cref="Aws"/> is close to what ECS shows; <see cref="Quick"/> is for a desk.
 /// </summary>
-public sealed record EcsTimings
+internal sealed record EcsTimings
 {
     /// <summary>From a change to the service scheduler's next look at that service.</summary>
     public required TimeSpan Scheduler { get; init; }
@@ -65,7 +65,7 @@ public sealed record EcsTimings
 }
 
 /// <summary>Where the model believes it is and which of ECS's habits it shows.</summary>
-public sealed record EcsOptions
+internal sealed record EcsOptions
 {
     public string Account { get; init; } = "000000000000";
 
@@ -82,7 +82,7 @@ public sealed record EcsOptions
 }
 
 /// <summary>An error of the ECS API: <see cref="Code"/> is the wire's exception name.</summary>
-public sealed class EcsException(string code, string message) : Exception(message)
+internal sealed class EcsException(string code, string message) : Exception(message)
 {
     public string Code { get; } = code;
 

@@ -4,7 +4,7 @@ namespace Quorum.Models.Ecs;
 /// What turns a placed task into something that runs: simulated nodes in virtual time, or containers on a Docker engine. The ECS
 /// model calls it; it answers through <see cref="ITaskEvents"/>, in the same world (lock and clock) as the model.
 /// </summary>
-public interface ITaskRuntime
+internal interface ITaskRuntime
 {
     /// <summary>Starts the task's container. Never throws for the task's own faults: those are reported as exit or start failure.</summary>
     void Start(TaskLaunch launch, ITaskEvents events);
@@ -17,7 +17,7 @@ public interface ITaskRuntime
 }
 
 /// <summary>What a runtime tells the ECS model. Each may be called from within <see cref="ITaskRuntime"/> calls or later.</summary>
-public interface ITaskEvents
+internal interface ITaskEvents
 {
     void Running(string taskArn);
 
@@ -47,7 +47,7 @@ public interface ITaskEvents
 /// <param name="Address">The instance's private IPv4 address (host networking): on the embedded AWS a loopback address of its own.</param>
 /// <param name="VolumePath">Folder of the slot's data volume on this machine; survives tasks. Null in pure simulation.</param>
 /// <param name="VolumeId">Identity of the data volume, e.g. <c>vol-…</c>.</param>
-public sealed record TaskLaunch(
+internal sealed record TaskLaunch(
     string TaskArn,
     string Family,
     int Revision,
@@ -96,10 +96,10 @@ public sealed record TaskLaunch(
 
 /// <param name="Name">As the task definition names it: <c>nofile</c>, <c>memlock</c>, <c>nproc</c> …</param>
 /// <param name="Soft">-1 is unlimited.</param>
-public sealed record LaunchUlimit(string Name, long Soft, long Hard);
+internal sealed record LaunchUlimit(string Name, long Soft, long Hard);
 
 /// <param name="SourcePath">Path on the instance as the task definition gives it, e.g. <c>/var/lib/quorum/data</c>.</param>
-public sealed record LaunchMount(string SourcePath, string ContainerPath, bool ReadOnly)
+internal sealed record LaunchMount(string SourcePath, string ContainerPath, bool ReadOnly)
 {
     /// <summary>Where an instance mounts its data volume.</summary>
     public const string DataPath = "/var/lib/quorum/data";
@@ -133,23 +133,24 @@ public sealed record LaunchMount(string SourcePath, string ContainerPath, bool R
 }
 
 /// <summary>Where the awslogs driver sends what a container writes.</summary>
-public sealed record LaunchLog(string Group, string Stream);
+internal sealed record LaunchLog(string Group, string Stream);
 
 /// <param name="Command">As in the task definition: <c>CMD-SHELL …</c> or <c>CMD …</c>.</param>
-public sealed record LaunchHealthCheck(
+internal sealed record LaunchHealthCheck(
     IReadOnlyList<string> Command,
     TimeSpan Interval,
     TimeSpan Timeout,
     int Retries,
     TimeSpan StartPeriod);
 
-public sealed record ImageConfig(string Digest, IReadOnlyDictionary<string, string> Labels, IReadOnlyDictionary<string, string> Environment)
+internal sealed record ImageConfig(
+    string Digest, IReadOnlyDictionary<string, string> Labels, IReadOnlyDictionary<string, string> Environment)
 {
     public static readonly ImageConfig Unknown = new("", new Dictionary<string, string>(), new Dictionary<string, string>());
 }
 
 /// <summary>What the agent does before it creates a container: resolve the image and the secrets.</summary>
-public interface ITaskPreparation
+internal interface ITaskPreparation
 {
     TaskPreparation Prepare(EcsTask task);
 }
@@ -158,7 +159,7 @@ public interface ITaskPreparation
 /// <param name="Failure">
 /// Null, or why the task cannot start: <c>ResourceInitializationError: …</c>, <c>CannotPullContainerError: …</c>.
 /// </param>
-public readonly record struct TaskPreparation(ImageConfig Image, IReadOnlyDictionary<string, string> Secrets, string? Failure = null);
+internal readonly record struct TaskPreparation(ImageConfig Image, IReadOnlyDictionary<string, string> Secrets, string? Failure = null);
 
 /// <summary>Nothing to resolve: the image is unknown, secrets are absent.</summary>
 internal sealed class NoPreparation : ITaskPreparation

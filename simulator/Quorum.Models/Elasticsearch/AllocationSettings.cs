@@ -2,11 +2,11 @@ using System.Globalization;
 
 namespace Quorum.Models.Elasticsearch;
 
-public enum AllocationEnable { All, Primaries, NewPrimaries, None }
+internal enum AllocationEnable { All, Primaries, NewPrimaries, None }
 
 /// <summary>The cluster settings that allocation and voting read, parsed once per change.</summary>
 /// <param name="AwareOfZones">Overrides the master's own configuration, as <paramref name="ForcedZones"/> does; null: not set.</param>
-public sealed record AllocationSettings(
+internal sealed record AllocationSettings(
     AllocationEnable Enable,
     bool RebalanceEnabled,
     IReadOnlyDictionary<string, string> Filters,

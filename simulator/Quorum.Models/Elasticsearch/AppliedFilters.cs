@@ -4,7 +4,7 @@ namespace Quorum.Models.Elasticsearch;
 /// The cluster-wide allocation filters that one node obeys. When a filter changes, Elasticsearch rebuilds all filters of its kind from the
 /// changed settings only (elasticsearch#55815). The unchanged ones are still reported, but have no effect.
 /// </summary>
-public sealed class AppliedFilters
+internal sealed class AppliedFilters
 {
     private const string Prefix = "cluster.routing.allocation.";
 

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>Parses a bytes-per-second limit, such as <c>40mb</c>.</summary>
-public static class ByteRate
+internal static class ByteRate
 {
     private const string Units = "bkmgtp";
 

@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Shards that start close to each other are worked off in one round, as the master batches them.</summary>
     private void QueueReroute(ClusterState state)

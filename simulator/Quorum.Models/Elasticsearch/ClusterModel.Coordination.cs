@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     private const string Placeholder = "{bootstrap-placeholder}-";
     private bool _discovering;

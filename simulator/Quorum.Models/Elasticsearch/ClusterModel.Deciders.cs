@@ -1,11 +1,11 @@
 namespace Quorum.Models.Elasticsearch;
 
-public enum AllocationVerdict { Yes, Throttle, No }
+internal enum AllocationVerdict { Yes, Throttle, No }
 
 /// <summary>One decider's word on one node, as <c>_cluster/allocation/explain</c> gives it.</summary>
-public sealed record DeciderWord(string Decider, AllocationVerdict Verdict, string Explanation);
+internal sealed record DeciderWord(string Decider, AllocationVerdict Verdict, string Explanation);
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     private static readonly ElasticsearchVersion FirstToSkipLeavingTiers = new(8, 11, 0);
 

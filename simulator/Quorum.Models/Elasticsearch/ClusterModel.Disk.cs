@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Changes a disk; the master sees it at its next look (30 s apart).</summary>
     public void SetDisk(Volume volume, long totalBytes, long otherBytes)

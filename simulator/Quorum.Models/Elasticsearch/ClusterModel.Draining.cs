@@ -2,10 +2,10 @@ namespace Quorum.Models.Elasticsearch;
 
 /// <summary>The progress of moving shard copies off a node that has a shutdown record, as Elasticsearch reports it.</summary>
 /// <param name="Status">NOT_STARTED, IN_PROGRESS, STALLED or COMPLETE.</param>
-public sealed record ShardMigration(string Status, int Remaining, string? Explanation = null);
+internal sealed record ShardMigration(string Status, int Remaining, string? Explanation = null);
 
 // Handles node shutdown records, and the files that remain on a node after a shard copy has left it.
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Adds or replaces a node shutdown record. As in Elasticsearch, the node id is not validated.</summary>
     public UpdateOutcome PutShutdown(

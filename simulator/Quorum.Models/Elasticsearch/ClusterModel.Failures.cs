@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>
     /// Takes nodes out of the state: their copies become unassigned, lost primaries are promoted from in-sync started replicas.

@@ -1,9 +1,9 @@
 namespace Quorum.Models.Elasticsearch;
 
-public enum HealthStatus { Green, Yellow, Red }
+internal enum HealthStatus { Green, Yellow, Red }
 
 /// <summary>The numbers of <c>GET /_cluster/health</c>.</summary>
-public readonly record struct ClusterHealth(
+internal readonly record struct ClusterHealth(
     HealthStatus Status,
     int Nodes,
     int DataNodes,
@@ -19,7 +19,7 @@ public readonly record struct ClusterHealth(
     public double ActivePercent => Active + Initializing + Unassigned == 0 ? 100 : 100.0 * Active / (Active + Initializing + Unassigned);
 }
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Health of a cluster, or of some of its indices.</summary>
     public ClusterHealth Health(ClusterState state, List<IndexState>? only = null)

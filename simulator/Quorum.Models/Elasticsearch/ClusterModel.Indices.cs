@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 
 namespace Quorum.Models.Elasticsearch;
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>
     /// Creates an index; <paramref name="settings"/> are flat names with or without <c>index.</c>. Null with the reason when it cannot.

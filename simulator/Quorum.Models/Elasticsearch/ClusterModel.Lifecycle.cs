@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     public const int ExitGraceful = 143, ExitKilled = 137, ExitStartError = 1;
 

@@ -1,7 +1,7 @@
 namespace Quorum.Models.Elasticsearch;
 
 // Peer discovery. Only master-eligible nodes respond to a node that is searching for its cluster.
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Returns whether a node discovers the given master-eligible node, either directly or through its peers.</summary>
     private bool CanDiscover(ElasticsearchNode node, ElasticsearchNode target)

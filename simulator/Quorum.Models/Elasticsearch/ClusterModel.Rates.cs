@@ -14,7 +14,7 @@ internal sealed class Transfer(ShardCopy copy, double rate, Action finish)
 }
 
 // Elasticsearch limits the recovery rate per node, not per recovery. All recoveries on a node share that limit.
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     private const string RateSetting = "indices.recovery.max_bytes_per_sec";
     private const double BandwidthFactor = 0.4;

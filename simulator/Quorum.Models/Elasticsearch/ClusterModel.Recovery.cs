@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>What cannot be confirmed now is looked at again after this.</summary>
     private static readonly TimeSpan NextTry = TimeSpan.FromSeconds(1);

@@ -1,7 +1,7 @@
 namespace Quorum.Models.Elasticsearch;
 
 // Operations on shard copies and indices that operators use to recover data.
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Marks a stale copy as the shard's only in-sync copy. The writes that the copy missed are lost.</summary>
     public UpdateOutcome AllocateStalePrimary(ElasticsearchNode viaNode, ShardGroup shard, StoredCopy staleCopy) =>

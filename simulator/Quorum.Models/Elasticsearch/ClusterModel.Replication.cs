@@ -3,20 +3,20 @@ namespace Quorum.Models.Elasticsearch;
 /// <summary>
 /// What became of a write. Everything after <see cref="NoMaster"/> may be tried again by the caller until its own timeout.
 /// </summary>
-public enum WriteOutcome { Acknowledged, Conflict, Blocked, NoMaster, PrimaryInactive, TooFewActive, Stalled }
+internal enum WriteOutcome { Acknowledged, Conflict, Blocked, NoMaster, PrimaryInactive, TooFewActive, Stalled }
 
-public enum WriteOperation { Index, Create, Delete }
+internal enum WriteOperation { Index, Create, Delete }
 
 /// <param name="Document">The stored version; for a conflict the current one.</param>
 /// <param name="Created">Whether the id was not there before.</param>
-public readonly record struct WriteResult(WriteOutcome Outcome, ShardGroup Group, Document? Document, bool Created, int Successful);
+internal readonly record struct WriteResult(WriteOutcome Outcome, ShardGroup Group, Document? Document, bool Created, int Successful);
 
 /// <param name="Routing">Chooses the shard in the place of the id.</param>
 /// <param name="Version">The client's own version, which must be higher than the stored one.</param>
 /// <param name="TakesSameVersion">That version may also be the stored one.</param>
-public readonly record struct WriteOptions(string? Routing, long? Version, bool TakesSameVersion);
+internal readonly record struct WriteOptions(string? Routing, long? Version, bool TakesSameVersion);
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>
     /// One replicated operation without a document: acknowledged only when every in-sync copy has it. This is the write of the rehearsal.

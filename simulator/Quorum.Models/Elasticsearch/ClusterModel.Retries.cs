@@ -1,7 +1,7 @@
 namespace Quorum.Models.Elasticsearch;
 
 // Models shard copies that fail to start because the node lacks a file that the index's analysers need.
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Retries failed allocations, as <c>POST /_cluster/reroute?retry_failed</c> does.</summary>
     public UpdateOutcome RetryFailed(ElasticsearchNode viaNode) => Update(viaNode, reroute: true, change: ForgetFailures);

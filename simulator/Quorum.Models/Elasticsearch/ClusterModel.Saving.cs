@@ -2,7 +2,7 @@ namespace Quorum.Models.Elasticsearch;
 
 // Decides when the host process must write the cluster state to disk. A change requested by a client is saved before it is acknowledged.
 // Joins and recoveries are saved in batches, because there are thousands of them and they are repeated after a crash.
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
 

@@ -1,7 +1,7 @@
 namespace Quorum.Models.Elasticsearch;
 
 // Repositories, snapshots, snapshot policies, users and roles. The model stores these only in the cluster state.
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     private static readonly ElasticsearchVersion FirstToPauseSnapshots = new(8, 13, 0), FirstToKeepIlmMode = new(8, 7, 0);
 

@@ -1,9 +1,9 @@
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>What became of a call that changes cluster state.</summary>
-public enum UpdateOutcome { Done, NoMaster, Refused }
+internal enum UpdateOutcome { Done, NoMaster, Refused }
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>Changes the committed state through a node. Nothing happens while its master could not commit.</summary>
     private UpdateOutcome Update(ElasticsearchNode via, Action<ClusterState> change, bool reroute = false)

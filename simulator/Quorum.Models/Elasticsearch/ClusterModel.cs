@@ -7,7 +7,7 @@ namespace Quorum.Models.Elasticsearch;
 /// All calls are synchronous and answer for the present moment; what takes time happens in the event queue. Not thread-safe.
 /// Several clusters can arise (two bootstraps, a partition before the first formation), as they can in life.
 /// </summary>
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     private readonly EventQueue _queue;
     private readonly SeededRandom _random;

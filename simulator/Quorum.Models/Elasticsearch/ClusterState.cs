@@ -4,7 +4,7 @@ namespace Quorum.Models.Elasticsearch;
 /// The committed state of one cluster (one cluster UUID). Only an elected master that reaches a majority of the voting configuration
 /// changes it, so that one object can stand for what every node of that majority has accepted. Only the model changes its lists.
 /// </summary>
-public sealed class ClusterState
+internal sealed class ClusterState
 {
     internal ClusterState(string uuid, string name)
     {
@@ -99,12 +99,12 @@ public sealed class ClusterState
 }
 
 /// <summary>A node kept out of the voting configuration; <c>_absent_</c> for an id that no node had when it was added.</summary>
-public sealed record VotingExclusion(string NodeId, string NodeName);
+internal sealed record VotingExclusion(string NodeId, string NodeName);
 
-public enum ShutdownType { Restart, Remove }
+internal enum ShutdownType { Restart, Remove }
 
 /// <summary>A record of the node shutdown API. It is never removed by itself.</summary>
-public sealed record ShutdownRecord(string NodeId, ShutdownType Type, string Reason, TimeSpan? AllocationDelay, TimeSpan StartedAt)
+internal sealed record ShutdownRecord(string NodeId, ShutdownType Type, string Reason, TimeSpan? AllocationDelay, TimeSpan StartedAt)
 {
     /// <summary>The node has not been a member since the record was made.</summary>
     public bool NodeUnseen { get; init; }

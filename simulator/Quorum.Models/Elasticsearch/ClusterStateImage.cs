@@ -1,7 +1,7 @@
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>What a master-eligible node keeps of the cluster state on disk: all but the routing table.</summary>
-public sealed record ClusterStateImage(
+internal sealed record ClusterStateImage(
     string Uuid,
     string Name,
     long Term,
@@ -23,7 +23,7 @@ public sealed record ClusterStateImage(
     public IReadOnlyList<SlmPolicy> SlmPolicies { get; init; } = [];
 }
 
-public sealed record IndexImage(
+internal sealed record IndexImage(
     string Name, string Uuid, int Replicas, IReadOnlyDictionary<string, string> Settings,
     IReadOnlyList<ShardImage> Shards)
 {
@@ -31,9 +31,9 @@ public sealed record IndexImage(
     public IndexOutline? Outline { get; init; }
 }
 
-public sealed record ShardImage(long PrimaryTerm, long NextSequence, long Bytes, IReadOnlyList<long> InSync);
+internal sealed record ShardImage(long PrimaryTerm, long NextSequence, long Bytes, IReadOnlyList<long> InSync);
 
-public sealed partial class ClusterModel
+internal sealed partial class ClusterModel
 {
     /// <summary>For writing at once: it shares the state's lists.</summary>
     public ClusterStateImage Capture(ClusterState state) => new(

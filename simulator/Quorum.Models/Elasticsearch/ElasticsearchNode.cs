@@ -3,7 +3,7 @@ namespace Quorum.Models.Elasticsearch;
 /// <summary>
 /// One node process on a volume. A restart makes a new one; its node id comes from the volume, its ephemeral id is its own.
 /// </summary>
-public sealed class ElasticsearchNode
+internal sealed class ElasticsearchNode
 {
     internal ElasticsearchNode(NodeStart start, Volume volume, string ephemeralId, TimeSpan startedAt)
     {

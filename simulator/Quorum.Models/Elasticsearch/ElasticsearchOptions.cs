@@ -4,7 +4,7 @@ namespace Quorum.Models.Elasticsearch;
 /// Times, sizes and the semantics that no source settles for certain (each can be run both ways). Times are virtual. The defaults follow
 /// Elasticsearch 8 (discovery, allocation and recovery settings pages) and measurements of a real 8.17.2 on loopback.
 /// </summary>
-public sealed record ElasticsearchOptions
+internal sealed record ElasticsearchOptions
 {
     /// <summary>From the process start to the open transport; drawn evenly between the two.</summary>
     public TimeSpan StartupMin { get; init; } = TimeSpan.FromSeconds(3);

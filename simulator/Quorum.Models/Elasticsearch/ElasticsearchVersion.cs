@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>A released version such as <c>8.17.2</c>. Qualifiers (<c>-SNAPSHOT</c>) are not modelled.</summary>
-public readonly record struct ElasticsearchVersion(int Major, int Minor, int Patch) : IComparable<ElasticsearchVersion>
+internal readonly record struct ElasticsearchVersion(int Major, int Minor, int Patch) : IComparable<ElasticsearchVersion>
 {
     /// <summary>
     /// The oldest version from which a node of this one opens a data path and joins a cluster: the last minor of the previous major.

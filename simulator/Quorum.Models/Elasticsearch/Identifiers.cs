@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>Ids in the shape of Elasticsearch's: 16 bytes as 22 characters of URL-safe base 64.</summary>
-public static class Identifiers
+internal static class Identifiers
 {
     public static string Base64Url(ulong high, ulong low)
     {

@@ -3,7 +3,7 @@ namespace Quorum.Models.Elasticsearch;
 /// <summary>
 /// Index metadata other than settings, such as aliases and mappings. The model only stores it, and the REST API layer interprets it.
 /// </summary>
-public sealed record IndexOutline
+internal sealed record IndexOutline
 {
     public static readonly IndexOutline None = new();
 
@@ -32,7 +32,7 @@ public sealed record IndexOutline
 }
 
 /// <param name="Date">The time from which the index's age counts, in Unix milliseconds.</param>
-public sealed record LifecycleProgress(string Phase, string Action, string Step, long Date)
+internal sealed record LifecycleProgress(string Phase, string Action, string Step, long Date)
 {
     /// <summary>The JSON of the phase as it was when the index entered it. ILM finishes it even if the policy has changed.</summary>
     public string? CachedPhase { get; init; }

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>One index: settings (flat names with <c>index.</c>) and its shards.</summary>
-public sealed class IndexState
+internal sealed class IndexState
 {
     internal IndexState(string name, string uuid, int shards, int replicas, TimeSpan createdAt)
     {
@@ -91,7 +91,7 @@ public sealed class IndexState
 }
 
 /// <summary>All copies of one shard.</summary>
-public sealed class ShardGroup(IndexState index, int number)
+internal sealed class ShardGroup(IndexState index, int number)
 {
     public IndexState Index { get; } = index;
     public int Number { get; } = number;
@@ -136,10 +136,10 @@ public sealed class ShardGroup(IndexState index, int number)
     public override string ToString() => $"[{Index.Name}][{Number}]";
 }
 
-public enum CopyState { Unassigned, Initializing, Started, Relocating }
+internal enum CopyState { Unassigned, Initializing, Started, Relocating }
 
 /// <summary>Why a copy is unassigned, by Elasticsearch's own names.</summary>
-public enum UnassignedReason
+internal enum UnassignedReason
 {
     IndexCreated,
     ClusterRecovered,
@@ -153,10 +153,10 @@ public enum UnassignedReason
     RerouteCancelled,
 }
 
-public enum RecoveryKind { EmptyStore, ExistingStore, Peer }
+internal enum RecoveryKind { EmptyStore, ExistingStore, Peer }
 
 /// <summary>One entry of the routing table.</summary>
-public sealed class ShardCopy(ShardGroup group)
+internal sealed class ShardCopy(ShardGroup group)
 {
     public ShardGroup Group { get; } = group;
     public bool Primary { get; internal set; }

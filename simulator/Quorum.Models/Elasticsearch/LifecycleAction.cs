@@ -5,7 +5,7 @@ namespace Quorum.Models.Elasticsearch;
 /// <summary>
 /// Runs one ILM action that builds a new index from an old one. Only the steps that wait or change the routing table are modelled.
 /// </summary>
-public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexState source)
+internal sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexState source)
 {
     public const string Pin = "index.routing.allocation.require._id";
 

@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>The allocation filters of a cluster or an index: <c>require</c>, <c>include</c> and <c>exclude</c>.</summary>
-public sealed class NodeFilters
+internal sealed class NodeFilters
 {
     private readonly (string Kind, string Attribute, string[] Values)[] _filters;
 

@@ -2,7 +2,7 @@ namespace Quorum.Models.Elasticsearch;
 
 /// <summary>What a node does, as <c>node.roles</c> names it; a node without that setting has <see cref="All"/>.</summary>
 [Flags]
-public enum NodeRoles
+internal enum NodeRoles
 {
     None = 0,
     Master = 1,
@@ -20,7 +20,7 @@ public enum NodeRoles
     All = Master | Data | DataContent | DataHot | DataWarm | DataCold | DataFrozen | Ingest | Ml | RemoteClusterClient | Transform,
 }
 
-public static class NodeRolesText
+internal static class NodeRolesText
 {
     // In the order and with the letters of _nodes and _cat/nodes.
     private static readonly (NodeRoles Role, string Name, char Letter)[] Known =

@@ -2,7 +2,7 @@ namespace Quorum.Models.Elasticsearch;
 
 /// <summary>The configuration a node process is started with, as read from its environment and <c>elasticsearch.yml</c>.</summary>
 /// <param name="Address">IPv4 address (<c>network.host</c>); HTTP on 9200, transport on 9300.</param>
-public sealed record NodeStart(string Name, string Address, ElasticsearchVersion Version)
+internal sealed record NodeStart(string Name, string Address, ElasticsearchVersion Version)
 {
     public string ClusterName { get; init; } = "elasticsearch";
     public NodeRoles Roles { get; init; } = NodeRoles.All;
@@ -57,7 +57,7 @@ public sealed record NodeStart(string Name, string Address, ElasticsearchVersion
 /// <summary>Keys on the transport layer.</summary>
 /// <param name="Issuer">Identifier of the CA's key that signed the node's certificate.</param>
 /// <param name="Trusted">Identifiers of the CAs' keys it accepts.</param>
-public sealed record TransportTrust(string Issuer, IReadOnlyList<string> Trusted)
+internal sealed record TransportTrust(string Issuer, IReadOnlyList<string> Trusted)
 {
     /// <summary>When the node started.</summary>
     public DateTimeOffset Since { get; init; }
@@ -73,4 +73,4 @@ public sealed record TransportTrust(string Issuer, IReadOnlyList<string> Trusted
 }
 
 /// <summary>The life of one node process.</summary>
-public enum NodeProcess { Starting, Running, Stopping, Ended }
+internal enum NodeProcess { Starting, Running, Stopping, Ended }

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>The range of <c>index.auto_expand_replicas</c>. Within this range, every eligible node gets a copy of each shard.</summary>
-public sealed record ReplicaRange(int Least, int Most)
+internal sealed record ReplicaRange(int Least, int Most)
 {
     public const string Setting = "index.auto_expand_replicas";
     public const int All = int.MaxValue;

@@ -3,7 +3,7 @@ namespace Quorum.Models.Elasticsearch;
 /// <summary>
 /// Which shard a document id belongs to: murmur3 (x86, 32 bits, seed 0) over the UTF-16 bytes of the id, as Elasticsearch does it.
 /// </summary>
-public static class Routing
+internal static class Routing
 {
     public static int Shard(string id, int shards)
     {

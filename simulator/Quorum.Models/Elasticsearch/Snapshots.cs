@@ -1,7 +1,7 @@
 namespace Quorum.Models.Elasticsearch;
 
 /// <param name="Type">The repository type: <c>fs</c> or <c>s3</c>.</param>
-public sealed record SnapshotRepository(string Name, string Type, IReadOnlyDictionary<string, string> Settings)
+internal sealed record SnapshotRepository(string Name, string Type, IReadOnlyDictionary<string, string> Settings)
 {
     public List<Snapshot> Snapshots { get; init; } = [];
 
@@ -9,7 +9,7 @@ public sealed record SnapshotRepository(string Name, string Type, IReadOnlyDicti
 }
 
 /// <param name="Policy">The SLM policy that took the snapshot, or null for a manual snapshot.</param>
-public sealed record Snapshot(
+internal sealed record Snapshot(
     string Name,
     string Uuid,
     IReadOnlyList<string> Indices,
@@ -21,7 +21,7 @@ public sealed record Snapshot(
 
 /// <summary>One shard of a running snapshot. The primary cannot relocate until the shard snapshot finishes or is paused.</summary>
 /// <param name="Takes">The time from the start of the snapshot until this shard is saved, excluding pauses.</param>
-public sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan Takes)
+internal sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan Takes)
 {
     public bool HasFailed { get; internal set; }
 
@@ -42,7 +42,7 @@ public sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan
 /// <param name="Settings">The index settings in flat format, with the <c>index.</c> prefix. Shard and replica counts are not
 /// included.</param>
 /// <param name="Documents">The documents, grouped by shard.</param>
-public sealed record SnapshotIndex(
+internal sealed record SnapshotIndex(
     string Name,
     int Replicas,
     IReadOnlyDictionary<string, string> Settings,
@@ -62,7 +62,7 @@ public sealed record SnapshotIndex(
 /// <summary>The contents of a snapshot other than indices. A part that the snapshot does not include is null.</summary>
 /// <param name="Metadata">The snapshot's metadata, as the JSON that the client sent.</param>
 /// <param name="StartedMillis">The start time in wall-clock time, because a snapshot outlives the model's virtual clock.</param>
-public sealed record SnapshotState(
+internal sealed record SnapshotState(
     GlobalState? Global = null, IReadOnlyDictionary<string, string>? Security = null, string? Metadata = null, long StartedMillis = 0)
 {
     /// <summary>The shards that are missing from a partial snapshot because they had no primary, keyed by index name.</summary>
@@ -75,7 +75,7 @@ public sealed record SnapshotState(
     public bool AllowsPartial { get; init; }
 }
 
-public sealed record GlobalState(
+internal sealed record GlobalState(
     IReadOnlyDictionary<string, string> Persistent,
     IReadOnlyDictionary<string, string> Definitions,
     IReadOnlyDictionary<string, SlmPolicy> SlmPolicies)
@@ -91,7 +91,7 @@ public sealed record GlobalState(
 /// <param name="Name">The snapshot name with date math unresolved, such as <c>&lt;nightly-{now/d}&gt;</c>.</param>
 /// <param name="ExpireAfter">The age at which the policy's snapshots are deleted, or null to keep them all.</param>
 /// <param name="Definition">The policy's JSON, as the client sent it.</param>
-public sealed record SlmPolicy(
+internal sealed record SlmPolicy(
     string Id,
     long Version,
     TimeSpan ModifiedAt,
@@ -110,4 +110,4 @@ public sealed record SlmPolicy(
     public int FailuresSinceSuccess { get; init; }
 }
 
-public sealed record SlmRun(string Snapshot, TimeSpan At, string? Details = null);
+internal sealed record SlmRun(string Snapshot, TimeSpan At, string? Details = null);

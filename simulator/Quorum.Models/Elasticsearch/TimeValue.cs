@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>Elasticsearch's time values: <c>500ms</c>, <c>30s</c>, <c>1m</c>, <c>5h</c>, <c>1d</c>, <c>0</c>, <c>-1</c>.</summary>
-public static class TimeValue
+internal static class TimeValue
 {
     private static readonly (string Suffix, double Milliseconds)[] Units =
         [("nanos", 1e-6), ("micros", 1e-3), ("ms", 1), ("s", 1_000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000)];

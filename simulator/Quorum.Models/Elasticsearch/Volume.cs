@@ -6,7 +6,7 @@ namespace Quorum.Models.Elasticsearch;
 /// A slot's data volume: all that survives the process. The committed cluster state that the node accepted last is represented by its
 /// term, version and voting configuration; the content is in the <see cref="ClusterState"/> they point at.
 /// </summary>
-public sealed class Volume(string id)
+internal sealed class Volume(string id)
 {
     /// <summary>100 GiB unless set.</summary>
     public const long DefaultBytes = 100L << 30;
@@ -82,7 +82,7 @@ public sealed class Volume(string id)
 }
 
 /// <summary>One copy of a shard on disk.</summary>
-public sealed class StoredCopy(Volume volume, string indexUuid, int shard)
+internal sealed class StoredCopy(Volume volume, string indexUuid, int shard)
 {
     private Dictionary<string, Document>? _documents;
 
@@ -184,7 +184,7 @@ public sealed class StoredCopy(Volume volume, string indexUuid, int shard)
 
 /// <summary>One version of a document; a deletion keeps its version for as long as the copy lives.</summary>
 /// <param name="Source">The JSON as sent.</param>
-public sealed record Document(
+internal sealed record Document(
     string Id, string Source, long Version, long SequenceNumber, long PrimaryTerm, bool Deleted = false)
 {
     /// <summary>What chose its shard in the place of its id.</summary>

@@ -5,7 +5,7 @@ namespace Quorum.Models.Elasticsearch;
 /// <summary>A disk watermark with its defaults.</summary>
 /// <param name="HeadroomGiB">The default maximum headroom in Elasticsearch 8.5 and later. A disk with this much free space is below the
 /// watermark, unless the watermark is set explicitly.</param>
-public sealed record Watermark(string Setting, double DefaultRatio, long HeadroomGiB)
+internal sealed record Watermark(string Setting, double DefaultRatio, long HeadroomGiB)
 {
     private const string Prefix = "cluster.routing.allocation.disk.watermark.";
 

@@ -4,7 +4,7 @@ namespace Quorum.Models.Kernel;
 /// Virtual time for all models: a queue of actions ordered by (due, sequence), so that two runs with the same inputs take the same
 /// steps in the same order. Not thread-safe; a host with a real clock holds one lock around every call.
 /// </summary>
-public sealed class EventQueue
+internal sealed class EventQueue
 {
     private readonly PriorityQueue<Entry, (long Due, long Sequence)> _queue = new();
     private long _sequence;

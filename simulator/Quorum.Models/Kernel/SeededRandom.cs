@@ -5,7 +5,7 @@ namespace Quorum.Models.Kernel;
 /// (System.Random promises that for one version only). <see cref="Fork"/> gives a stream of its own per concern, so that one
 /// concern drawing more often does not change another's draws.
 /// </summary>
-public sealed class SeededRandom
+internal sealed class SeededRandom
 {
     private ulong _a, _b, _c, _d;
 

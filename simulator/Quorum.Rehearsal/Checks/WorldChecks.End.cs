@@ -3,6 +3,7 @@ using Quorum.Models.Elasticsearch;
 using Quorum.Models.Kernel;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using CopyState = Quorum.Models.Elasticsearch.CopyState;
 using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
 

@@ -1,5 +1,5 @@
 using Quorum.Models.Elasticsearch;
-using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rehearsal.Checks;
 

@@ -2,6 +2,7 @@ using Quorum.Models.Elasticsearch;
 using Quorum.Rehearsal.Faults;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rehearsal.Checks;

@@ -3,6 +3,7 @@ using Quorum.Rehearsal.Faults;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using CopyState = Quorum.Models.Elasticsearch.CopyState;
 using EcsService = Quorum.Models.Ecs.EcsService;
 using EcsTaskStatus = Quorum.Models.Ecs.EcsTaskStatus;

@@ -1,7 +1,7 @@
 using Quorum.Models.Kernel;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
-using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Faults;
 

@@ -1,6 +1,7 @@
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rehearsal.Running;

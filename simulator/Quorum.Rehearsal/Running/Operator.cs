@@ -5,11 +5,12 @@ using Quorum.Rehearsal.Checks;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rehearsal.Running;
 
 /// <summary>Where a rehearsal ended.</summary>
-public enum RehearsalEnd { Completed, RolledBack, ForwardFixed, Stuck, Crashed, Violated, Refused }
+internal enum RehearsalEnd { Completed, RolledBack, ForwardFixed, Stuck, Crashed, Violated, Refused }
 
 /// <summary>
 /// The people around the pipeline. They start it, start it again when it died or stopped with a reason, and repair what only a person can.

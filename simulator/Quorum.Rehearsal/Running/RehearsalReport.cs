@@ -5,7 +5,7 @@ using Quorum.Rehearsal.Scenarios;
 namespace Quorum.Rehearsal.Running;
 
 /// <summary>What many rehearsals came to, in numbers.</summary>
-public sealed class RehearsalReport(RehearsalOptions options)
+internal sealed class RehearsalReport(RehearsalOptions options)
 {
     /// <summary>Exit codes that tell the three kinds of failure apart.</summary>
     private const int ExitCrash = 127, ExitStuck = 128, ExitInvariant = 129;

@@ -10,7 +10,7 @@ namespace Quorum.Rehearsal.Running;
 /// <param name="Live">A cluster that every seed is played on; null: each seed makes its own.</param>
 /// <param name="MostFailures">Failures after which no further seed is begun.</param>
 /// <param name="Reshape">Each seed is a reshaping instead of a roll.</param>
-public sealed record RehearsalOptions(
+internal sealed record RehearsalOptions(
     ulong FirstSeed = 1,
     int Seeds = 1000,
     string? Replay = null,
@@ -24,7 +24,7 @@ public sealed record RehearsalOptions(
 }
 
 /// <summary>Plays many seeds on all cores. Each rehearsal is alone on one thread, so that its steps depend on its seed only.</summary>
-public static class RehearsalRunner
+internal static class RehearsalRunner
 {
     /// <summary>Continuations run inside one another; a roll over many slots with many faults goes deep.</summary>
     private const int StackBytes = 16 << 20;

@@ -6,7 +6,7 @@ using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
 namespace Quorum.Rehearsal.Running;
 
 /// <summary>What one rehearsal came to.</summary>
-public sealed record RehearsalResult(Scenario Scenario, RehearsalEnd End)
+internal sealed record RehearsalResult(Scenario Scenario, RehearsalEnd End)
 {
     /// <summary>How it got stuck, or crashed.</summary>
     public string Problem { get; init; } = "";
@@ -44,7 +44,7 @@ public sealed record RehearsalResult(Scenario Scenario, RehearsalEnd End)
 /// <summary>
 /// Plays one scenario to its end: a safety phase with faults, then a liveness phase without, in which the roll must arrive.
 /// </summary>
-public static class Rehearse
+internal static class Rehearse
 {
     /// <summary>Virtual time after the last fault within which the roll must arrive: a recovery budget or two and some reruns.</summary>
     private static readonly TimeSpan LivenessLimit = TimeSpan.FromHours(12);

@@ -1,7 +1,8 @@
 using Quorum.Models.Elasticsearch;
 using Quorum.Rehearsal.Faults;
 using Quorum.Rehearsal.World;
-using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rehearsal.Running;

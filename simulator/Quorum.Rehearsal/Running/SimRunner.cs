@@ -3,7 +3,7 @@ using Quorum.Models.Kernel;
 using Quorum.Rehearsal.Faults;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
-using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rehearsal.Running;
 

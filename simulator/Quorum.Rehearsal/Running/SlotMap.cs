@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Running;
 

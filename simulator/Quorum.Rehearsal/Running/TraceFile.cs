@@ -7,7 +7,7 @@ using Quorum.Rehearsal.Scenarios;
 namespace Quorum.Rehearsal.Running;
 
 /// <summary>A failure on disk: the scenario that is played again by <c>--replay</c>, what it broke, and a timeline for people.</summary>
-public static class TraceFile
+internal static class TraceFile
 {
     private const int Format = 1;
 

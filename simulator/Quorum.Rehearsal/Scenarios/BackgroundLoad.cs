@@ -9,7 +9,7 @@ namespace Quorum.Rehearsal.Scenarios;
 /// <param name="SnapshotEverySeconds">The interval between snapshots, or 0 for no snapshots.</param>
 /// <param name="SnapshotSeconds">How long each snapshot takes.</param>
 /// <param name="SlowestBytesPerSecond">The minimum copy speed. Each volume has its own speed.</param>
-public sealed record BackgroundLoad(int Moves, double SnapshotEverySeconds, double SnapshotSeconds, long SlowestBytesPerSecond)
+internal sealed record BackgroundLoad(int Moves, double SnapshotEverySeconds, double SnapshotSeconds, long SlowestBytesPerSecond)
 {
     private const double LoadProbability = 0.3;
 

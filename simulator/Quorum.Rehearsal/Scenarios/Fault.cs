@@ -1,7 +1,7 @@
 namespace Quorum.Rehearsal.Scenarios;
 
 /// <summary>What can go wrong around a roll.</summary>
-public enum FaultKind
+internal enum FaultKind
 {
     ThrottledCalls, ServerErrors, LostAnswers, StaleEcsReads, StaleClusterReads, SlowCalls, ClusterUnreadable, CredentialsExpired,
     SlowStart, CrashAtStart, ImagePullFailure, HealthCheckFlap,
@@ -18,4 +18,4 @@ public enum FaultKind
 /// <param name="For">Seconds it lasts; what else it means is the kind's.</param>
 /// <param name="Slot">Index of the slot (or a slot of the zone) it hits.</param>
 /// <param name="Amount">A rate or a size from 0 to 1.</param>
-public sealed record Fault(FaultKind Kind, double At, double For, int Slot, double Amount);
+internal sealed record Fault(FaultKind Kind, double At, double For, int Slot, double Amount);

@@ -4,7 +4,7 @@ using Quorum.Models.Kernel;
 namespace Quorum.Rehearsal.Scenarios;
 
 /// <summary>Draws which kinds of fault a seed knows and how often each strikes, then their times.</summary>
-public static class FaultPlanner
+internal static class FaultPlanner
 {
     /// <summary>A seed without any fault keeps the plain way tested.</summary>
     private const double CalmShare = 0.15;

@@ -1,6 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Models.Kernel;
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.Scenarios;
 
@@ -9,7 +10,7 @@ namespace Quorum.Rehearsal.Scenarios;
 /// observation does not tell is assumed (shard sizes) or drawn by the seed (the change, the faults); what cannot be mirrored is refused by
 /// name.
 /// </summary>
-public static class LiveScenario
+internal static class LiveScenario
 {
     /// <summary>An observation has no shard sizes.</summary>
     public const long AssumedBytesPerShard = 1L << 30;

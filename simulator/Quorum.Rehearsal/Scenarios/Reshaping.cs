@@ -6,7 +6,7 @@ namespace Quorum.Rehearsal.Scenarios;
 /// <summary>The target shape of a scenario's cluster, and any obstacles in addition to the injected faults.</summary>
 /// <param name="New">The names of the slots that initially have an instance but no ECS service.</param>
 /// <param name="Declared">The target roles by slot name. A slot that is not listed is removed.</param>
-public sealed record Reshaping(ImmutableArray<string> New, IReadOnlyDictionary<string, SlotRoles> Declared)
+internal sealed record Reshaping(ImmutableArray<string> New, IReadOnlyDictionary<string, SlotRoles> Declared)
 {
     /// <summary>Whether slots whose roles do not change also get a new task definition revision.</summary>
     public bool NewImage { get; init; }

@@ -5,7 +5,7 @@ using Group = (string Name, Quorum.Rollout.SlotRoles Roles);
 namespace Quorum.Rehearsal.Scenarios;
 
 /// <summary>Generates a reshaping between two cluster shapes from a seed. Each node group has one slot in each of three zones.</summary>
-public static class ReshapingGenerator
+internal static class ReshapingGenerator
 {
     private const SlotRoles Master = SlotRoles.Master, Data = SlotRoles.Data;
     private const SlotRoles Hot = SlotRoles.Hot | SlotRoles.Content, Warm = SlotRoles.Warm;

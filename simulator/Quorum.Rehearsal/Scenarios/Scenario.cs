@@ -4,7 +4,7 @@ using Quorum.Rollout;
 namespace Quorum.Rehearsal.Scenarios;
 
 /// <summary>What the roll is to bring.</summary>
-public enum ChangeKind
+internal enum ChangeKind
 {
     /// <summary>Another configuration of the same Elasticsearch version.</summary>
     SameVersion,
@@ -26,7 +26,7 @@ public enum ChangeKind
 }
 
 /// <param name="Name">Slot name, e.g. <c>es-a1</c>.</param>
-public sealed record SlotPlan(string Name, string Zone, SlotRoles Roles)
+internal sealed record SlotPlan(string Name, string Zone, SlotRoles Roles)
 {
     /// <summary>Its instance was started from the former launch template version.</summary>
     public bool Behind { get; init; }
@@ -34,7 +34,7 @@ public sealed record SlotPlan(string Name, string Zone, SlotRoles Roles)
 
 /// <param name="BytesPerShard">Size of each shard's data; what a copy that starts from nothing has to fetch.</param>
 /// <param name="Tier">Role name of the tier that holds it, e.g. <c>data_hot</c>.</param>
-public sealed record IndexPlan(string Name, int Shards, int Replicas, long BytesPerShard, string Tier, int WaitForActive = 1);
+internal sealed record IndexPlan(string Name, int Shards, int Replicas, long BytesPerShard, string Tier, int WaitForActive = 1);
 
 /// <summary>Behaviour that sources leave open or tell differently; each value is one of two ways the models can be.</summary>
 /// <param name="DelayStartsAnew">The delay of unassigned copies starts anew with a new master.</param>
@@ -44,7 +44,7 @@ public sealed record IndexPlan(string Name, int Shards, int Replicas, long Bytes
 /// </param>
 /// <param name="PlacementFailureCounts">A task that ECS cannot place counts for the circuit breaker.</param>
 /// <param name="JoinRetriesCopies">Copies that were given up are tried again when a node joins, as from 8.15 on.</param>
-public sealed record UncertainFacts(
+internal sealed record UncertainFacts(
     bool DelayStartsAnew = true,
     bool NewestIsPromoted = true,
     bool FreshMasterRecoversAll = true,
@@ -55,7 +55,7 @@ public sealed record UncertainFacts(
 /// Everything that one rehearsal depends on: the same scenario always takes the same steps. A seed makes one; a minimised one is written
 /// into a trace file.
 /// </summary>
-public sealed record Scenario
+internal sealed record Scenario
 {
     /// <summary>Seed of all chance inside the models, the calls and the driver.</summary>
     public required ulong Seed { get; init; }

@@ -5,7 +5,7 @@ using Quorum.Rollout;
 namespace Quorum.Rehearsal.Scenarios;
 
 /// <summary>Makes a scenario from a seed: topology, indices, change and faults, each drawn from a stream of its own.</summary>
-public static class ScenarioGenerator
+internal static class ScenarioGenerator
 {
     private const int Zones = 3, SmallPerZone = 3, MediumPerZone = 10, LargePerZone = 30;
     private const double MediumShare = 0.06, LargeShare = 0.004, RefreshShare = 0.15, AllBehindShare = 0.4;

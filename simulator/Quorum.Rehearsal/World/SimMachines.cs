@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Quorum.Models.Kernel;
-using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.World;
 

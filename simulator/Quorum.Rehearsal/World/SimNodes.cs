@@ -5,7 +5,7 @@ using Quorum.Models.Kernel;
 namespace Quorum.Rehearsal.World;
 
 /// <summary>Runs ECS tasks as nodes of the Elasticsearch model, on volumes that outlive them. No files, no network.</summary>
-public sealed class SimNodes : ITaskRuntime
+internal sealed class SimNodes : ITaskRuntime
 {
     private readonly EventQueue _queue;
     private readonly ClusterModel _model;
@@ -126,7 +126,7 @@ public sealed class SimNodes : ITaskRuntime
 /// <summary>What a task definition revision runs.</summary>
 /// <param name="Error">Why it cannot start; null when it can.</param>
 /// <param name="OpensDataPath">Whether it fails only after it opened the data path.</param>
-public sealed record SimImage(int Revision, ElasticsearchVersion Version, string Digest, string? Error = null, bool OpensDataPath = false)
+internal sealed record SimImage(int Revision, ElasticsearchVersion Version, string Digest, string? Error = null, bool OpensDataPath = false)
 {
     /// <summary>Its data path is in the container, which is empty at each start.</summary>
     public bool MovesData { get; init; }

@@ -7,7 +7,7 @@ using RollVersion = Quorum.Rollout.ElasticsearchVersion;
 
 namespace Quorum.Rehearsal.World;
 
-public sealed partial class SimWorld
+internal sealed partial class SimWorld
 {
     /// <summary>What indices need of a node, where a fault may take it away: a file, and another box than the one they exclude.</summary>
     internal const string WordList = "words.txt", BarredBox = "index.routing.allocation.exclude.box";

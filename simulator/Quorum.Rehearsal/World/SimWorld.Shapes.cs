@@ -7,7 +7,7 @@ namespace Quorum.Rehearsal.World;
 /// <summary>
 /// Cluster shapes during a reshaping. A slot's old revision has its previous roles, and its new revision has the declared roles.
 /// </summary>
-public sealed partial class SimWorld
+internal sealed partial class SimWorld
 {
     /// <summary>The slot whose lost instance is not replaced, if any.</summary>
     internal int? DeadSlot { get; set; }

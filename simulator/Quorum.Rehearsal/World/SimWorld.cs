@@ -3,6 +3,8 @@ using Quorum.Models.Elasticsearch;
 using Quorum.Models.Kernel;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 using RollVersion = Quorum.Rollout.ElasticsearchVersion;
 
 namespace Quorum.Rehearsal.World;
@@ -10,7 +12,7 @@ namespace Quorum.Rehearsal.World;
 /// <summary>
 /// The models of one rehearsal, wired together as ECS, instances and Elasticsearch are: a green cluster on the old revision.
 /// </summary>
-public sealed partial class SimWorld
+internal sealed partial class SimWorld
 {
     public const int OldRevision = 1, NewRevision = 2, FixedRevision = 3, ForeignRevision = 4;
 

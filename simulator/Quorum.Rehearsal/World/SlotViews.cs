@@ -1,5 +1,5 @@
 using Quorum.Models.Ecs;
-using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rehearsal.World;
 

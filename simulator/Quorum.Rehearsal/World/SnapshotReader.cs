@@ -5,11 +5,11 @@ using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Rules;
-using AllocationEnable = Quorum.Rollout.AllocationEnable;
-using CopyState = Quorum.Rollout.CopyState;
-using HealthStatus = Quorum.Rollout.HealthStatus;
+using AllocationEnable = Quorum.Rollout.Observing.AllocationEnable;
+using CopyState = Quorum.Rollout.Observing.CopyState;
+using HealthStatus = Quorum.Rollout.Observing.HealthStatus;
 using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
-using ShutdownRecord = Quorum.Rollout.ShutdownRecord;
+using ShutdownRecord = Quorum.Rollout.Observing.ShutdownRecord;
 
 namespace Quorum.Rehearsal.World;
 

@@ -1,9 +1,10 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rehearsal.World;
 
 /// <summary>What lies in the parameter store: shared by all runners of a world.</summary>
-public sealed class StoreState
+internal sealed class StoreState
 {
     public LockOwner? Owner { get; set; }
 

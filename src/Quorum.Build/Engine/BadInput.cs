@@ -1,11 +1,11 @@
 using Nuke.Common.Execution;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Display;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Pipeline;
-using Quorum.Reporting;
-using Quorum.Reports;
-using Quorum.Running;
-using Quorum.Running.Display;
+using Quorum.Hosting.Reports;
+using Quorum.Hosting.Runner;
+using Quorum.Pipeline.Plan;
 
 namespace Quorum.Build.Engine;
 

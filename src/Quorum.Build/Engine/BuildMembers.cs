@@ -3,6 +3,7 @@ using System.Reflection;
 using Nuke.Common.CI.GitHubActions;
 using Nuke.Common.IO;
 using Nuke.Common.Tooling;
+using Quorum.Base.Input.Settings;
 
 namespace Quorum.Build.Engine;
 

@@ -1,12 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
-using Quorum.Build.Targets;
-using Quorum.Clients.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Display;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Reporting;
-using Quorum.Running;
-using Quorum.Running.Display;
+using Quorum.Hosting.Runner;
 using Spectre.Console;
 
 namespace Quorum.Build.Engine;

@@ -1,4 +1,4 @@
-using Quorum.Build.Targets;
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 using Spectre.Console;
 
@@ -14,15 +14,15 @@ internal static class DataOutput
 
     /// <summary>The standard output as a console that can render tables and colours.</summary>
     public static IAnsiConsole Stdout =>
-        Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, RunEnvironment.Get);
+        Quorum.Base.Running.Display.Terminal.Create(Writer, Console.IsOutputRedirected, RunEnvironment.Get);
 
     /// <summary>The standard output for a user's documents. Only the secrets that Quorum knows are masked in it.</summary>
     public static IAnsiConsole Documents =>
-        Reporting.Terminal.Create(_documentWriter ?? Writer, Console.IsOutputRedirected, RunEnvironment.Get);
+        Quorum.Base.Running.Display.Terminal.Create(_documentWriter ?? Writer, Console.IsOutputRedirected, RunEnvironment.Get);
 
     /// <summary>The standard error as a console, for warnings and refusals.</summary>
     public static IAnsiConsole Stderr =>
-        Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, RunEnvironment.Get);
+        Quorum.Base.Running.Display.Terminal.Create(Console.Error, Console.IsErrorRedirected, RunEnvironment.Get);
 
     /// <summary>Makes the writer the standard output, with secrets masked.</summary>
     public static void Install(TextWriter output)

@@ -1,15 +1,16 @@
-using Quorum.Build.Targets;
-using Quorum.Deploy;
-using Quorum.Deploy.Planning;
-using Quorum.Drills;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Features.Images.Registry;
+using Quorum.Features.Local;
+using Quorum.Features.Verification;
 using Quorum.Foundation;
-using Quorum.Local;
-using Quorum.Registry;
-using Quorum.Reporting;
-using Quorum.Roll.Back;
-using Quorum.Running;
-using Quorum.Smoke;
-using Quorum.Verification;
+using Quorum.Hosting.Reports;
+using Quorum.Operations.Drills;
+using Quorum.Operations.Rollback;
+using Quorum.Pipeline.Plan;
+using Quorum.Pipeline.PushToEcr;
+using Quorum.Pipeline.RollService;
+using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Build.Engine;
 

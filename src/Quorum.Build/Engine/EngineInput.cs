@@ -1,6 +1,7 @@
 using System.Reflection;
 using Nuke.Common.Execution;
 using Nuke.Common.Utilities;
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 
 namespace Quorum.Build.Engine;

@@ -1,5 +1,6 @@
 using Nuke.Common.IO;
-using Quorum.Pipeline;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 
 namespace Quorum.Build.Engine;
 

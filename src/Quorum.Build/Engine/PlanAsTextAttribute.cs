@@ -1,5 +1,5 @@
 using Nuke.Common.Execution;
-using Quorum.Running.Display;
+using Quorum.Base.Running.Display;
 
 namespace Quorum.Build.Engine;
 

@@ -1,12 +1,11 @@
 using Nuke.Common.Execution;
-using Quorum.Build.Targets;
+using Quorum.Base.Clients.Local;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running.Display;
+using Quorum.Base.Stack.Graph;
+using Quorum.Features.Updates;
 using Quorum.Foundation;
-using Quorum.Input.Settings;
-using Quorum.Local;
-using Quorum.Pipeline;
-using Quorum.Provisioning;
-using Quorum.Running.Display;
-using Quorum.Updates;
+using Quorum.Pipeline.Plan;
 
 namespace Quorum.Build.Engine;
 
@@ -125,7 +124,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         if (typeof(NukeBuild).Assembly.GetName().Version is { Major: 8 })
             AppContext.SetSwitch("System.Runtime.Serialization.EnableUnsafeBinaryFormatterSerialization", true);
 
-        Reporting.Terminal.TellEngine(Console.IsOutputRedirected);
+        Quorum.Base.Running.Display.Terminal.TellEngine(Console.IsOutputRedirected);
         LoopbackBypass.Install();
 
         // Redact secrets in the console's output and error writers, because all console output passes through them.

@@ -1,11 +1,11 @@
-using Quorum.Clients.Git;
+using Quorum.Base.Clients.Git;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running.Display;
+using Quorum.Features.Verification;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Reporting;
-using Quorum.Reports;
-using Quorum.Running.Display;
-using Quorum.Smoke;
-using Quorum.Verification;
+using Quorum.Hosting.Reports;
+using Quorum.Hosting.Runner;
+using Quorum.Pipeline.SmokeTestCluster;
 using Spectre.Console;
 
 namespace Quorum.Build.Engine;

@@ -1,7 +1,7 @@
 using Nuke.Common.Execution;
-using Quorum.Build.Targets;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running.Display;
 using Quorum.Foundation;
-using Quorum.Running.Display;
 
 namespace Quorum.Build.Engine;
 

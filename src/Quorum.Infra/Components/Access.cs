@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Iam;
 using Quorum.Infra.Kibana;
@@ -10,8 +9,7 @@ namespace Quorum.Infra.Components;
 /// <summary>
 /// The least-privilege IAM roles of the slots' instances, the ECS agent, Elasticsearch and the bastion.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Access : Part
+internal sealed class Access : Part
 {
     public Access(
         InfraConfig config,

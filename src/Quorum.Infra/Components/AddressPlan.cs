@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 
 namespace Quorum.Infra.Components;
@@ -7,8 +6,7 @@ namespace Quorum.Infra.Components;
 /// Divides the VPC's CIDR block into one private and one public subnet per zone. In a /16, each of three zones gets a private /18 and a
 /// public /20. A fourth zone, which is needed while you replace a zone, gets two smaller /21 subnets from the remaining addresses.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AddressPlan(string vpcCidr)
+internal sealed class AddressPlan(string vpcCidr)
 {
     internal const int MaxZones = 4;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Pulumi;
 using Pulumi.Aws.AutoScaling;
@@ -13,8 +12,7 @@ namespace Quorum.Infra.Components;
 /// The host through which users and the pipeline reach the cluster. It has no inbound rules and is accessed through Session Manager. If it
 /// terminates, its Auto Scaling group replaces it, in another zone if necessary.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Bastion : Part
+internal sealed class Bastion : Part
 {
     internal const string TemplateName = "bastion-template";
 

@@ -97,7 +97,7 @@ public sealed class Cluster : ComponentResource
 
     /// <param name="options">The options of the root component, or null for the defaults.</param>
     /// <exception cref="RunException">A zone is not available in the region, or the configured VPC or subnets are unsuitable.</exception>
-    public static async Task<Cluster> CreateAsync(InfraConfig config, ComponentResourceOptions? options = null)
+    internal static async Task<Cluster> CreateAsync(InfraConfig config, ComponentResourceOptions? options = null)
     {
         // Include zones that AWS reports as impaired. Otherwise the stack could not be changed during a zone outage.
         var zones = await GetAvailabilityZones.InvokeAsync(new());

@@ -1,4 +1,5 @@
 using Quorum.Infra.Alarms;
+using Quorum.Infra.Config;
 using Quorum.Infra.Kibana;
 using Quorum.Infra.Sessions;
 using static Quorum.Infra.Components.Policy;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.LB;
 using Pulumi.Aws.LB.Inputs;
@@ -12,8 +11,7 @@ namespace Quorum.Infra.Components;
 /// Lets nodes and clients find the cluster. It holds the private DNS zone, the load balancer in front of port 9200,
 /// and the SSM parameters that list the masters.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Discovery : Part
+internal sealed class Discovery : Part
 {
     /// <summary>The names of the SSM parameters that list the seed hosts and the initial master nodes.</summary>
     internal const string SeedHosts = "seed-hosts", InitialMasters = "initial-masters";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Kms;
 using Quorum.Infra.Rights;
@@ -8,8 +7,7 @@ namespace Quorum.Infra.Components;
 /// <summary>
 /// The KMS key for volumes, snapshots, logs and secrets: an AWS-managed key, a key that this stack creates, or an existing key.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Encryption : Part
+internal sealed class Encryption : Part
 {
     private const int DeletionWindowDays = 30;
 

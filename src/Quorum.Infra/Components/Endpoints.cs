@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
 /// <summary>Adds VPC interface endpoints, so that the slots can reach ECR, ECS, CloudWatch Logs and SSM without a NAT gateway.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Endpoints : Part
+internal sealed class Endpoints : Part
 {
     public static readonly IReadOnlyList<string> Services =
         ["ecr.api", "ecr.dkr", "ecs", "ecs-agent", "ecs-telemetry", "logs", "ssm", "ssmmessages", "ec2messages"];

@@ -17,7 +17,7 @@ public sealed class Firewall : Part
 
     private readonly Network network;
 
-    public Firewall(InfraConfig config, Network network, Resource parent)
+    internal Firewall(InfraConfig config, Network network, Resource parent)
         : base("Firewall", "firewall", config, parent)
     {
         this.network = network;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Iam;
 using Quorum.Infra.Kibana;
@@ -14,8 +13,7 @@ namespace Quorum.Infra.Components;
 /// that older repositories use. A separate condition checks the repository ID, so that someone who takes over an abandoned repository name
 /// cannot assume the role.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GitHubTrust : Part
+internal sealed class GitHubTrust : Part
 {
     private const string Issuer = "token.actions.githubusercontent.com";
 

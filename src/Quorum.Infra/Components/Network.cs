@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
 /// <summary>A VPC or a subnet, either created by this stack or specified in the configuration.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Place(Output<string> Id);
 
 /// <summary>
@@ -16,7 +14,7 @@ public sealed class Network : Part
 {
     private readonly List<Place> privateSubnets = [];
 
-    public Network(InfraConfig config, Resource parent) : base("Network", "network", config, parent)
+    internal Network(InfraConfig config, Resource parent) : base("Network", "network", config, parent)
     {
         if (config.VpcId.Length > 0)
         {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.CloudWatch;
 using Quorum.Infra.Alarms;
@@ -12,8 +11,7 @@ namespace Quorum.Infra.Components;
 /// (<c>userdata/report.sh</c>), and the elected master's slot also publishes cluster-wide metrics. Missing data counts as a breach by
 /// default, because a slot that is down publishes nothing.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Observability : Part
+internal sealed class Observability : Part
 {
     /// <summary>Namespace of the metrics that the slots report themselves.</summary>
     public const string MetricNamespace = "Quorum";

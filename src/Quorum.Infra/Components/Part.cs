@@ -10,37 +10,39 @@ namespace Quorum.Infra.Components;
 /// The base class of the stack's components. Each resource's Pulumi name is unique in the entire stack, not only within its type. The name
 /// alone therefore identifies a resource in messages, in <c>--allow</c> and in the JSON export of the resources.
 /// </summary>
-public abstract class Part(string type, string name, InfraConfig config, Resource parent)
-    : ComponentResource($"quorum:index:{type}", name, new ComponentResourceOptions { Parent = parent })
+public abstract class Part : ComponentResource
 {
     internal const string RootDevice = "/dev/xvda";
     internal const int RootVolumeGiB = 30;
 
     private const int GracePeriodSeconds = 300, WarmupSeconds = 300;
 
-    protected InfraConfig Config { get; } = config;
+    private protected Part(string type, string name, InfraConfig config, Resource parent)
+        : base($"quorum:index:{type}", name, new ComponentResourceOptions { Parent = parent }) => Config = config;
 
-    protected CustomResourceOptions Child => new() { Parent = this };
+    private protected InfraConfig Config { get; }
+
+    private protected CustomResourceOptions Child => new() { Parent = this };
 
     /// <summary>
     /// Options for a resource that holds data or cannot be recreated. Pulumi refuses to delete it until somebody lifts
     /// the protection.
     /// </summary>
-    protected CustomResourceOptions Kept => new() { Parent = this, Protect = true };
+    private protected CustomResourceOptions Kept => new() { Parent = this, Protect = true };
 
     /// <summary>
     /// The IAM path for roles, policies and instance profiles. Null for the default path, to match stacks from earlier releases.
     /// </summary>
     private protected Input<string>? IamPath => Config.IamPath == "/" ? null : (Input<string>)Config.IamPath;
 
-    protected CustomResourceOptions After(Resource other) => new() { Parent = this, DependsOn = { other } };
+    private protected CustomResourceOptions After(Resource other) => new() { Parent = this, DependsOn = { other } };
 
     /// <param name="others">The resources to depend on. Depending on a component means depending on all of its resources.</param>
     private protected CustomResourceOptions After(Resource[] others) =>
         new() { Parent = this, DependsOn = [.. others] };
 
     /// <summary>Returns the tags that every taggable resource gets.</summary>
-    protected Dictionary<string, string> Tags(string resource, params (string Key, string Value)[] more)
+    private protected Dictionary<string, string> Tags(string resource, params (string Key, string Value)[] more)
     {
         var tags = new Dictionary<string, string>(Config.Tags)
         {
@@ -51,7 +53,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
         return tags;
     }
 
-    protected void AddPolicy(string name, Role role, Output<string> document) =>
+    private protected void AddPolicy(string name, Role role, Output<string> document) =>
         _ = new RolePolicy($"policy-{name}", new() { Name = name, Role = role.Name, Policy = document }, Child);
 
     /// <summary>Returns launch template arguments for an instance with an encrypted root volume and IMDSv2 required.</summary>
@@ -107,7 +109,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     }
 
     /// <summary>Describes an Auto Scaling group that always has exactly one instance.</summary>
-    protected static Pulumi.Aws.AutoScaling.GroupArgs OneInstance(
+    private protected static Pulumi.Aws.AutoScaling.GroupArgs OneInstance(
         string name, LaunchTemplate template, InputList<string> subnets, Dictionary<string, string> tags)
     {
         var latestVersion = template.LatestVersion.Apply(InfraConfig.Text);

@@ -9,7 +9,7 @@ namespace Quorum.Infra.Components;
 /// also visible in the AWS account.
 /// </param>
 /// <param name="Conditions">The conditions, all of which must be met.</param>
-public sealed record Statement(
+internal sealed record Statement(
     string? Because,
     string[] Actions,
     string[] Resources,
@@ -21,7 +21,7 @@ public sealed record Statement(
     public (string Kind, string Value)? Principal { get; init; }
 }
 
-public static class Policy
+internal static class Policy
 {
     private static readonly JsonSerializerOptions Options = new()
     {

@@ -1,6 +1,6 @@
-using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Quorum.Infra.Alarms;
+using Quorum.Infra.Config;
 using Quorum.Infra.Rights;
 using Quorum.Infra.Sessions;
 using static Quorum.Infra.Components.Policy;
@@ -9,16 +9,14 @@ namespace Quorum.Infra.Components;
 
 /// <summary>The ARNs that AWS chooses. They are known only after the resources have been created.</summary>
 /// <param name="Key">The KMS key's ARN, or empty when AWS manages the keys.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MadeArns(string Vpc, string HostedZone, string Key);
+internal sealed record MadeArns(string Vpc, string HostedZone, string Key);
 
 /// <summary>
 /// The rights with which ProvisionInfra creates, changes and deletes the cluster's resources. A right is limited by the
 /// resource's name where Quorum chooses the name, by its tag where it has one, and otherwise by its VPC. Only a person
 /// may change resources that grant rights or that could destroy the snapshots: see <see cref="ByHand"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class ProvisioningRights
+internal static partial class ProvisioningRights
 {
     private const string ResourceTag = "aws:ResourceTag/quorum:cluster", RequestTag = "aws:RequestTag/quorum:cluster";
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Ec2;
 
@@ -7,8 +6,7 @@ namespace Quorum.Infra.Components;
 /// <summary>
 /// Lets the named accounts and roles in by PrivateLink, through an endpoint service in front of the load balancer.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Sharing : Part
+internal sealed class Sharing : Part
 {
     public Sharing(InfraConfig config, Discovery discovery, Resource parent)
         : base("Sharing", "sharing", config, parent)

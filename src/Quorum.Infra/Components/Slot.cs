@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.AutoScaling;
 using Pulumi.Aws.AutoScaling.Inputs;
@@ -10,8 +9,7 @@ using Quorum.Infra.Config;
 namespace Quorum.Infra.Components;
 
 /// <summary>One slot: the data volume, and an Auto Scaling group of exactly one instance that attaches it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Slot : Part
+internal sealed class Slot : Part
 {
     public Slot(InfraConfig config, SlotSpec spec, SlotContext context, Resource parent)
         : base("Slot", $"slot-{spec.Name}", config, parent)
@@ -131,8 +129,7 @@ public sealed class Slot : Part
 
 /// <summary>The shared components that every slot needs.</summary>
 /// <param name="AmiOf">Returns the AMI id for an instance type's processor architecture.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SlotContext(
+internal sealed record SlotContext(
     Network Network,
     Firewall Firewall,
     Encryption Encryption,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -10,8 +9,7 @@ namespace Quorum.Infra.Components;
 /// shell on the bastion nor another user's password. To ensure that, the document hard-codes the password's SSM path, validates and quotes
 /// the caller's values, and sends requests only to the cluster's nodes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SmokeDocument
+internal static class SmokeDocument
 {
     /// <summary>
     /// The smoke test's two Elasticsearch users. Password rotation alternates between them, so that one can always log in.

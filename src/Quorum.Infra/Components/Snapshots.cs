@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.S3;
 using Pulumi.Aws.S3.Inputs;
@@ -6,8 +5,7 @@ using Pulumi.Aws.S3.Inputs;
 namespace Quorum.Infra.Components;
 
 /// <summary>The snapshot bucket. It is encrypted, versioned, and closed to the public and to plain HTTP.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Snapshots : Part
+internal sealed class Snapshots : Part
 {
     private const int AbortUploadsDays = 7;
 

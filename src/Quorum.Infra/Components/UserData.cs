@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using System.Text.RegularExpressions;
 using Quorum.Infra.Config;
@@ -6,8 +5,7 @@ using Quorum.Infra.Config;
 namespace Quorum.Infra.Components;
 
 /// <summary>The start-up script of a slot's instance: <c>userdata/slot.sh</c> and <c>report.sh</c> with this slot's values.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class UserData
+internal static class UserData
 {
     /// <summary>EC2 accepts this many bytes of user data, counted before Base64 encoding.</summary>
     public const int MaxBytes = 16 * 1024;

@@ -1,14 +1,12 @@
-using System.ComponentModel;
 using System.Text.RegularExpressions;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>
 /// Finds the ECS-optimised Amazon Linux 2023 image. AWS publishes the recommended one as a public SSM parameter, for
 /// each region and processor architecture.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EcsAmi
+internal static class EcsAmi
 {
     internal const string IdPattern = @"^ami-[0-9a-f]{8,17}\z";
 

@@ -1,17 +1,14 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Quorum.Infra.Config;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>
 /// A configuration key: a property of <see cref="InfraConfig"/>, named in camel case. Converts the property's value to and from text.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InfraConfigKey(PropertyInfo property)
+internal sealed class InfraConfigKey(PropertyInfo property)
 {
     private readonly Type type = property.PropertyType;
 
@@ -67,8 +64,7 @@ public sealed class InfraConfigKey(PropertyInfo property)
     }
 }
 
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class InfraConfigKeys
+internal static class InfraConfigKeys
 {
     public static readonly IReadOnlyList<InfraConfigKey> All =
     [

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>
 /// The properties of an instance type that planning needs. The memory is the total that AWS publishes, including what the operating system
 /// uses.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, bool Burstable)
+internal sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, bool Burstable)
 {
     /// <summary>The largest heap: half of the memory. Elasticsearch needs the other half for its buffers and the file cache.</summary>
     internal int MaxHeapMiB => MemoryMiB / 2;
@@ -16,8 +13,7 @@ public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, boo
 /// <summary>
 /// Lists the supported instance types. All are Nitro types, because the slots' user data expects the Nitro device name for the data volume.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class InstanceTypes
+internal static class InstanceTypes
 {
     private static readonly string[] StandardSizes =
         ["large", "xlarge", "2xlarge", "4xlarge", "8xlarge", "12xlarge", "16xlarge"];

@@ -1,9 +1,7 @@
 using System.Collections.ObjectModel;
-using System.ComponentModel;
 using System.Text.RegularExpressions;
-using Quorum.Infra.Config;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Config;
 
 /// <summary>One slot as planned: one instance, one data volume, one ECS service of the same name.</summary>
 /// <param name="Name">
@@ -11,8 +9,7 @@ namespace Quorum.Infra;
 /// a data slot and <c>es-a0</c> for a dedicated master.
 /// </param>
 /// <param name="Roles">Elasticsearch node roles; empty means its default set.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SlotSpec(
+internal sealed record SlotSpec(
     string Name,
     string Zone,
     int ZoneIndex,

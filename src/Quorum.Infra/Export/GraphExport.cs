@@ -1,21 +1,19 @@
 using System.Collections;
-using System.ComponentModel;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Pulumi;
 using Pulumi.Testing;
 using Pulumi.Utilities;
-using Quorum.Infra.Export;
+using Quorum.Infra.Config;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Export;
 
 /// <summary>
 /// Runs the Pulumi program against mocks and returns its resources as JSON. The same configuration always produces identical JSON.
 /// References to other resources appear as their mock IDs and ARNs, and a secret appears as <c>{"secret":true}</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GraphExport
+internal static class GraphExport
 {
     private static readonly JsonSerializerOptions Format = new()
     {

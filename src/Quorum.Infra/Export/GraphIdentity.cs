@@ -1,16 +1,14 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using Pulumi;
 
-namespace Quorum.Infra;
+namespace Quorum.Infra.Export;
 
 /// <summary>
 /// Hashes everything that determines the exported Pulumi resource graph: the configuration, the stack's name, and the program with its
 /// packages. A cached export can be reused while the hash is unchanged.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GraphIdentity
+internal static class GraphIdentity
 {
     /// <returns>A SHA-256 hash in hexadecimal.</returns>
     public static string Of(InfraConfig config, string stack)

@@ -1,3 +1,5 @@
+using Quorum.Rollout.Observing;
+
 namespace Quorum.Rollout.Cases;
 
 /// <summary>There is no data yet, so all slots come at once and no rule about copies applies.</summary>

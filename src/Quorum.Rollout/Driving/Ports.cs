@@ -1,13 +1,13 @@
 using Quorum.Foundation;
-using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Driving;
 
 /// <summary>
 /// ECS as the driver sees it. Calls may complete synchronously. They throw <see cref="TransientPortException"/> when repeating may
 /// help (throttling, 5xx, a lost answer: the effect may have happened) and <see cref="RefusedPortException"/> when it will not.
 /// </summary>
-public interface IEcsPort
+internal interface IEcsPort
 {
     ValueTask<EcsSnapshot> ReadAsync(Goal goal, CancellationToken cancellation);
 
@@ -24,7 +24,7 @@ public interface IEcsPort
 /// <summary>
 /// Elasticsearch as the driver sees it; same exceptions as <see cref="IEcsPort"/>, but <see cref="ReadAsync"/> never throws them.
 /// </summary>
-public interface IElasticsearchPort
+internal interface IElasticsearchPort
 {
     /// <param name="ecs">For the nodes' present addresses.</param>
     /// <returns>A snapshot with <see cref="ClusterSnapshot.Unread"/> set when it cannot be read.</returns>
@@ -73,7 +73,7 @@ public interface IElasticsearchPort
 }
 
 /// <summary>Where a roll keeps its lock, its record and the bootstrapped flag; same exceptions as <see cref="IEcsPort"/>.</summary>
-public interface IRollStore
+internal interface IRollStore
 {
     /// <summary>Takes the lock when it is free, expired, or already this owner's.</summary>
     ValueTask<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation);
@@ -98,7 +98,7 @@ public interface IRollStore
 
 /// <param name="Name">Who, for people: user, host, process or run, e.g. <c>ci@runner-7 run 4711</c>.</param>
 /// <param name="Token">Unique per run of the pipeline.</param>
-public sealed record LockOwner(string Name, string Token)
+internal sealed record LockOwner(string Name, string Token)
 {
     /// <summary>Somebody larger holds the lock under this token, and frees it.</summary>
     internal bool IsLent { get; init; }
@@ -107,20 +107,20 @@ public sealed record LockOwner(string Name, string Token)
 /// <param name="Held">True: the asking owner holds it.</param>
 /// <param name="Holder">Who holds it, for people.</param>
 /// <param name="Heartbeat">Its last heartbeat.</param>
-public sealed record LockAnswer(bool Held, string Holder, DateTimeOffset Heartbeat)
+internal sealed record LockAnswer(bool Held, string Holder, DateTimeOffset Heartbeat)
 {
     /// <summary>The latest time at which the previous holder can have written anything. Null if there was no previous holder.</summary>
     internal DateTimeOffset? FormerHolderEnded { get; init; }
 }
 
 /// <summary>A call failed in a way that repeating may cure; its effect may have happened.</summary>
-public sealed class TransientPortException(string message, Exception? inner = null) : Exception(message, inner);
+internal sealed class TransientPortException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>A call was refused and will be again: rights, quota, a parameter, an unknown operation.</summary>
-public sealed class RefusedPortException(string message, Exception? inner = null) : Exception(message, inner);
+internal sealed class RefusedPortException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>What happens, as it happens. Called synchronously.</summary>
-public interface IRollEvents
+internal interface IRollEvents
 {
     /// <summary>A decision that differs from the one before.</summary>
     void Decided(Observation observation, Goal goal, Policy policy, Decision decision) { }
@@ -136,7 +136,7 @@ public interface IRollEvents
 }
 
 /// <summary>Listens to nothing.</summary>
-public sealed class NoEvents : IRollEvents
+internal sealed class NoEvents : IRollEvents
 {
     public static readonly NoEvents Instance = new();
 }

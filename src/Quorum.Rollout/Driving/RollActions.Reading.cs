@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Driving;
 

@@ -1,4 +1,5 @@
 using Quorum.Rollout.Cases;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Driving;
 

@@ -1,11 +1,11 @@
 using Quorum.Foundation;
-using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Driving;
 
 /// <summary>What a driver works with. A rehearsal gives it models and a virtual clock.</summary>
 /// <param name="Chance">0 (included) to 1 (excluded): jitter and roll ids.</param>
-public sealed record RollWorld(
+internal sealed record RollWorld(
     IEcsPort Ecs,
     IElasticsearchPort Elasticsearch,
     IRollStore Store,
@@ -29,7 +29,7 @@ public sealed record RollWorld(
 /// the next run reads ECS, Elasticsearch and the roll's record and goes on. Every action may be repeated; a failed call is cured by looking
 /// again. One instance is for one run.
 /// </summary>
-public sealed class RollDriver(RollWorld world, Policy policy)
+internal sealed class RollDriver(RollWorld world, Policy policy)
 {
     private const int CleaningTries = 10;
 

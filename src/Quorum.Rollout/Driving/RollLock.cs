@@ -1,10 +1,9 @@
 using Quorum.Foundation;
-using Quorum.Rollout.Driving;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Driving;
 
 /// <summary>The cluster's lock. Whoever changes its infrastructure or its slots holds it.</summary>
-public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Policy policy, IRollEvents events)
+internal sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Policy policy, IRollEvents events)
 {
     private const string AcquireRemedy = "if access was denied, check your permissions (ssm:*Parameter); otherwise wait, and run again";
 

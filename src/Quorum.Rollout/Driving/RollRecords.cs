@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Driving;
 
 /// <summary>How a run finds its record: it goes on with an unfinished roll to the same goal, or begins one.</summary>
-public static class RollRecords
+internal static class RollRecords
 {
     private const int IdEntropy = 0x10000;
 

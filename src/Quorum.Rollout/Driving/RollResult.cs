@@ -1,11 +1,12 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Driving;
 
 /// <summary>How a roll ended: exactly one of completed, rolled back, halted with a reason, superseded.</summary>
 /// <param name="Last">The last observation; its record says which slots were touched.</param>
 /// <param name="Created">Slots whose service this run created.</param>
-public sealed record RollResult(
+internal sealed record RollResult(
     RollEnd End,
     Decision Decision,
     Observation Last,
@@ -38,10 +39,10 @@ public sealed record RollResult(
 }
 
 /// <summary>Somebody else is changing this cluster.</summary>
-public sealed class RollLockedException(string cluster, LockAnswer held, TimeSpan age) : StageException(
+internal sealed class RollLockedException(string cluster, LockAnswer held, TimeSpan age) : StageException(
     $"{held.Holder} is changing {cluster}: that run's last heartbeat was {age.TotalSeconds:0} s ago",
     "let the other run finish, then run again; if the other run has died, its lock expires automatically");
 
 /// <summary>Cancelled between two steps; says where things stand.</summary>
-public sealed class RollCancelledException(string state)
+internal sealed class RollCancelledException(string state)
     : StageException(state, "run the same command again: the roll continues where it stopped");

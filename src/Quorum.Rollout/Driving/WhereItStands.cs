@@ -1,7 +1,9 @@
-namespace Quorum.Rollout;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Rollout.Driving;
 
 /// <summary>The state of things in words, for a roll that was cancelled between two steps.</summary>
-public static class WhereItStands
+internal static class WhereItStands
 {
     public static string Say(Observation observation, Goal goal, Policy policy)
     {

@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
-public enum AllocationEnable { All, Primaries, NewPrimaries, None }
+internal enum AllocationEnable { All, Primaries, NewPrimaries, None }
 
 /// <summary>What Elasticsearch said of itself at one moment.</summary>
-public sealed record ClusterSnapshot
+internal sealed record ClusterSnapshot
 {
     /// <summary>Slot index of something that belongs to no slot of the goal.</summary>
     public const int Foreign = -2;
@@ -113,7 +112,7 @@ public sealed record ClusterSnapshot
 /// <param name="DiskUsed">Fraction of the data disk in use; NaN when unknown.</param>
 /// <param name="StartedAt">Start of its process; null when unknown.</param>
 /// <param name="LowWatermark">Fraction of this disk in use from which the node gets no new copies.</param>
-public sealed record NodeView(
+internal sealed record NodeView(
     string Id,
     string Name,
     string Address,
@@ -131,15 +130,15 @@ public sealed record NodeView(
 
 /// <param name="Slot">Slot of the node it is for; <see cref="ClusterSnapshot.Foreign"/> when that node is no slot's.</param>
 /// <param name="Reason">As written by who made it; ours begin with <see cref="RollRecord.ReasonPrefix"/>.</param>
-public sealed record ShutdownRecord(string NodeId, int Slot, string Type, string Reason)
+internal sealed record ShutdownRecord(string NodeId, int Slot, string Type, string Reason)
 {
     public bool IsOurs { get; } = Reason.StartsWith(RollRecord.ReasonPrefix, StringComparison.Ordinal);
 }
 
-public enum CopyState { Unassigned, Initializing, Started, Relocating }
+internal enum CopyState { Unassigned, Initializing, Started, Relocating }
 
 /// <param name="Slot">Where it is; <see cref="ClusterSnapshot.Nowhere"/> when unassigned.</param>
-public readonly record struct CopyView(int Slot, bool Primary, CopyState State, bool InSync)
+internal readonly record struct CopyView(int Slot, bool Primary, CopyState State, bool InSync)
 {
     /// <summary>The slot that it relocates to. Null when it does not move, or when its target is not known.</summary>
     internal int? Target { get; init; }
@@ -156,7 +155,7 @@ public readonly record struct CopyView(int Slot, bool Primary, CopyState State, 
 }
 
 /// <summary>One shard with all its copies.</summary>
-public sealed record ShardView
+internal sealed record ShardView
 {
     public ShardView(string index, int number, ImmutableArray<CopyView> copies, int waitForActive = 1)
     {

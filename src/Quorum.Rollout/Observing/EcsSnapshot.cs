@@ -1,22 +1,22 @@
 using System.Collections.Immutable;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
 /// <summary>What ECS said of all slots at one moment.</summary>
 /// <param name="At">When the first call of the read was sent.</param>
 /// <param name="Slots">In the order of <see cref="Goal.Slots"/>.</param>
 /// <param name="Unread">Why it could not be read, null when it was; <see cref="Slots"/> is then the last good read.</param>
-public sealed record EcsSnapshot(DateTimeOffset At, ImmutableArray<SlotService> Slots, string? Unread = null)
+internal sealed record EcsSnapshot(DateTimeOffset At, ImmutableArray<SlotService> Slots, string? Unread = null)
 {
     /// <summary>Before the first read that worked.</summary>
     public static EcsSnapshot Unreadable(string why, int slots) =>
         new(DateTimeOffset.MinValue, [.. Enumerable.Repeat(SlotService.Absent, slots)], why);
 }
 
-public enum RolloutState { InProgress, Completed, Failed }
+internal enum RolloutState { InProgress, Completed, Failed }
 
 /// <summary>One slot's ECS service and its tasks.</summary>
-public sealed record SlotService
+internal sealed record SlotService
 {
     public static readonly SlotService Absent = new();
 
@@ -71,13 +71,13 @@ public sealed record SlotService
     public string? ReadyInstance { get; init; }
 }
 
-public enum TaskPhase { Starting, Running, Stopping }
+internal enum TaskPhase { Starting, Running, Stopping }
 
-public enum TaskHealth { Unknown, Healthy, Unhealthy }
+internal enum TaskHealth { Unknown, Healthy, Unhealthy }
 
 /// <param name="Digest">Digest the container was started from; empty when ECS does not say.</param>
 /// <param name="StoppingAt">When ECS began to stop it; null when it did not.</param>
-public sealed record TaskView(
+internal sealed record TaskView(
     string Arn,
     string TaskDefinition,
     string Digest,
@@ -88,7 +88,7 @@ public sealed record TaskView(
 
 /// <param name="ExitCode">Of the Elasticsearch container; null when it never ran.</param>
 /// <param name="Took">From the stop request to STOPPED; null when ECS does not say.</param>
-public sealed record StopView(
+internal sealed record StopView(
     string TaskArn,
     string TaskDefinition,
     int? ExitCode,

@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
 using Quorum.Foundation;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
 /// <summary>Elasticsearch's own word for how its shards are.</summary>
 [JsonConverter(typeof(AnyCaseEnum<HealthStatus>))]
-public enum HealthStatus { Unknown, Green, Yellow, Red, Unavailable }
+internal enum HealthStatus { Unknown, Green, Yellow, Red, Unavailable }

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Driving;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
 /// <summary>A version of a launch template, from which an instance was or will be started.</summary>
 /// <param name="Template">Id, <c>lt-…</c>.</param>
-public sealed record LaunchVersion(string Template, long Number)
+internal sealed record LaunchVersion(string Template, long Number)
 {
     /// <summary>Of another template, or of an earlier version of this one. A later one is what somebody provisioned meanwhile.</summary>
     public bool IsBehind(LaunchVersion wanted) =>
@@ -19,12 +20,12 @@ public sealed record LaunchVersion(string Template, long Number)
 
 /// <summary>An instance of a slot that is pending or running.</summary>
 /// <param name="From">Null when EC2 does not say: its group did not start it, and would start no other in its place.</param>
-public sealed record InstanceView(string Id, LaunchVersion? From);
+internal sealed record InstanceView(string Id, LaunchVersion? From);
 
 /// <summary>What EC2 said of all slots' instances at one moment. Read only by a roll that replaces instances.</summary>
 /// <param name="Slots">In the order of <see cref="Goal.Slots"/>: the slot's pending and running instances, by id.</param>
 /// <param name="Unread">Why it could not be read, null when it was; <see cref="Slots"/> is then the last good read.</param>
-public sealed record InstanceSnapshot(DateTimeOffset At, ImmutableArray<ImmutableArray<InstanceView>> Slots, string? Unread = null)
+internal sealed record InstanceSnapshot(DateTimeOffset At, ImmutableArray<ImmutableArray<InstanceView>> Slots, string? Unread = null)
 {
     /// <summary>Before the first read that worked.</summary>
     public static InstanceSnapshot Unreadable(string why, int slots) =>
@@ -50,7 +51,7 @@ public sealed record InstanceSnapshot(DateTimeOffset At, ImmutableArray<Immutabl
 }
 
 /// <summary>EC2 as the driver sees it; same exceptions as <see cref="IEcsPort"/>.</summary>
-public interface IInstancePort
+internal interface IInstancePort
 {
     ValueTask<InstanceSnapshot> ReadAsync(Goal goal, CancellationToken cancellation);
 

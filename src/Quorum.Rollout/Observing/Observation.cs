@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Observing;
 
 /// <summary>Everything that a decision needs, as it was at one time. Indexes of slots are those of <see cref="Goal.Slots"/>.</summary>
 /// <param name="At">Now.</param>
 /// <param name="Bootstrapped">The bootstrapped flag: the cluster's uuid once it formed, null before.</param>
-public sealed record Observation(
+internal sealed record Observation(
     DateTimeOffset At,
     EcsSnapshot Ecs,
     ClusterSnapshot Cluster,
@@ -24,12 +23,12 @@ public sealed record Observation(
 
 /// <summary>What our last UpdateService or CreateService of a slot was answered.</summary>
 /// <param name="Deployment">Id of the deployment it returned; null when the answer was lost.</param>
-public sealed record ServiceWrite(string? TaskDefinition, int Desired, string? Deployment, DateTimeOffset At);
+internal sealed record ServiceWrite(string? TaskDefinition, int Desired, string? Deployment, DateTimeOffset At);
 
 /// <summary>
 /// What this run of the driver remembers of its own actions. It is lost when the runner dies, and safety does not depend on it.
 /// </summary>
-public sealed record RollMemory
+internal sealed record RollMemory
 {
     /// <summary>When this runner began.</summary>
     public required DateTimeOffset StartedAt { get; init; }
@@ -122,4 +121,4 @@ public sealed record RollMemory
     internal TimeSpan Idle(DateTimeOffset now) => now - (ProgressAt > LastActionAt ? ProgressAt : LastActionAt);
 }
 
-public readonly record struct WaitKey(WaitFor For, string? Rule);
+internal readonly record struct WaitKey(WaitFor For, string? Rule);

@@ -1,12 +1,12 @@
 using Quorum.Foundation;
-using Quorum.Rollout.Planning;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Planning;
 
 /// <summary>How long sets took from their choice to their recovery: those that hold data, and all others.</summary>
 /// <param name="Data">Number of sets measured.</param>
 /// <param name="DataTime">All of them together.</param>
-public readonly record struct RollPace(int Data, TimeSpan DataTime, int Others, TimeSpan OtherTime)
+internal readonly record struct RollPace(int Data, TimeSpan DataTime, int Others, TimeSpan OtherTime)
 {
     public bool IsKnown => Data + Others > 0;
 
@@ -22,10 +22,10 @@ public readonly record struct RollPace(int Data, TimeSpan DataTime, int Others, 
     }
 }
 
-public enum ForecastSource { Assumed, LastRoll, ThisRoll }
+internal enum ForecastSource { Assumed, LastRoll, ThisRoll }
 
 /// <param name="Left">Until the roll's end, if nothing stands in the way.</param>
-public sealed record RollForecast(
+internal sealed record RollForecast(
     TimeSpan Left,
     int DataSets,
     TimeSpan PerDataSet,
@@ -54,7 +54,7 @@ public sealed record RollForecast(
 }
 
 /// <summary>The remaining time of a roll, from what its own sets took so far. Pure.</summary>
-public static class Forecast
+internal static class Forecast
 {
     /// <param name="steps">What is still to be done, without the set that is down now.</param>
     /// <returns>Null when nothing is left to be restarted.</returns>

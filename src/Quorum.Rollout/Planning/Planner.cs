@@ -1,12 +1,12 @@
-using Quorum.Rollout.Planning;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Planning;
 
 /// <summary>
 /// Plays a roll through on one observation, with the very choice that the roll itself makes. It assumes that each set comes back as it was.
 /// </summary>
-public sealed class Planner
+internal sealed class Planner
 {
     private readonly RollView _view;
     private readonly List<PlannedStep> _steps = [];

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using System.Text;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Planning;
 
 /// <summary>Which instances would be replaced, and the roll that does it.</summary>
 /// <param name="Outdated">Instances of something else than their launch template's newest version, a line each.</param>
 /// <param name="Unknown">Instances that were not started from a launch template, with their slots.</param>
-public sealed record RefreshPlan(ImmutableArray<string> Outdated, ImmutableArray<string> Unknown, RollPlan Roll)
+internal sealed record RefreshPlan(ImmutableArray<string> Outdated, ImmutableArray<string> Unknown, RollPlan Roll)
 {
     public static RefreshPlan Of(Observation observation, Goal goal, Policy policy)
     {

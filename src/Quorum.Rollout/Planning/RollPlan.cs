@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
-using Quorum.Rollout.Planning;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Planning;
 
 /// <summary>A roll told in advance: what would be done in which order, why, and what would stand in its way now.</summary>
 /// <param name="Overrides">Rules that are switched off.</param>
-public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<string> Overrides)
+internal sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<string> Overrides)
 {
     public bool NothingToDo => Steps.IsEmpty;
 
@@ -43,7 +42,7 @@ public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<
 /// <c>start</c>, <c>await</c>, <c>create</c>, <c>canary</c>, <c>restart</c>, <c>repair</c>, <c>replace</c> or <c>tidy</c>.
 /// </param>
 /// <param name="Blocked">The first rule that forbids the step as things are now; null when none does.</param>
-public sealed record PlannedStep(string What, ImmutableArray<string> Slots, string Why, bool HoldsData, Finding? Blocked)
+internal sealed record PlannedStep(string What, ImmutableArray<string> Slots, string Why, bool HoldsData, Finding? Blocked)
 {
     /// <summary>Stops a node that is in the cluster.</summary>
     public bool TakesDown => What is PlannedAction.Canary or PlannedAction.Restart;

@@ -1,14 +1,16 @@
 using Quorum.Foundation;
-using Quorum.Rollout.Reporting;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Planning;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Reporting;
 
 /// <param name="Kind">A <see cref="DecisionKind"/>, or <c>Trouble</c> for a call that failed and was repeated.</param>
 /// <param name="TookSeconds">Of an action: its calls.</param>
-public sealed record JournalEntry(DateTimeOffset At, string Kind, IReadOnlyList<string> Slots, string Text, double? TookSeconds = null);
+internal sealed record JournalEntry(DateTimeOffset At, string Kind, IReadOnlyList<string> Slots, string Text, double? TookSeconds = null);
 
 /// <summary>Writes down a roll as it happens, for the artifact, the reports and the progress display.</summary>
-public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress = null) : IRollEvents
+internal sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress = null) : IRollEvents
 {
     /// <summary>A set of more slots is shown by the cluster's name.</summary>
     private const int MostNames = 3;

@@ -1,3 +1,5 @@
+using Quorum.Rollout.Driving;
+
 namespace Quorum.Rollout.Reporting;
 
 /// <summary>Converts between a roll's end and the field <c>outcome</c> of <c>roll.json</c>, whose values are API.</summary>

@@ -1,11 +1,12 @@
 using System.Text.Json;
-using Quorum.Rollout.Reporting;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Reporting;
 
 /// <summary>What a roll did, for <c>artifacts/roll.json</c> and the reports. Holds no secret.</summary>
 /// <param name="Overrides">Rules that were switched off.</param>
-public sealed record RollReport(
+internal sealed record RollReport(
     string Outcome,
     string Reason,
     string WayOut,
@@ -56,4 +57,4 @@ public sealed record RollReport(
 
 /// <param name="Revision"><c>family:revision</c> the service has now.</param>
 /// <param name="Digest">Of the image that runs; empty when nothing does.</param>
-public sealed record ReportedSlot(string Name, string Zone, string Revision, string Version, string Digest);
+internal sealed record ReportedSlot(string Name, string Zone, string Revision, string Version, string Digest);

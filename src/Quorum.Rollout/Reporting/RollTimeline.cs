@@ -1,14 +1,14 @@
 using System.Text.Json.Serialization;
 using Quorum.Foundation;
-using Quorum.Rollout.Reporting;
+using Quorum.Rollout.Observing;
 
-namespace Quorum.Rollout;
+namespace Quorum.Rollout.Reporting;
 
 /// <summary>What happened during one roll, for the reports: filled by the rollout, the gaps by the proof that ran beside it.</summary>
 /// <param name="Outcome"><c>completed</c>, <c>rolled back</c>, <c>halted</c>, <c>superseded</c>, or <c>nothing to do</c>.</param>
 /// <param name="Reason">Why it halted or was rolled back; empty when it completed.</param>
 /// <param name="Slots">Every slot, ordered by zone, then name.</param>
-public sealed record RollTimeline(
+internal sealed record RollTimeline(
     DateTimeOffset Started,
     DateTimeOffset Ended,
     string Outcome,
@@ -53,7 +53,7 @@ public sealed record RollTimeline(
 
 /// <param name="Spans">In order of time, without overlap; a time not covered reads as serving.</param>
 /// <param name="Revision">Task definition revision at the end, e.g. <c>quorum-es-a1:4</c>; empty when not known.</param>
-public sealed record TimelineSlot(string Name, string Zone, IReadOnlyList<SlotSpan> Spans, string Revision = "")
+internal sealed record TimelineSlot(string Name, string Zone, IReadOnlyList<SlotSpan> Spans, string Revision = "")
 {
     /// <summary>When its service was created. It is null for a slot that was there before.</summary>
     internal DateTimeOffset? Added { get; init; }
@@ -67,10 +67,10 @@ public sealed record TimelineSlot(string Name, string Zone, IReadOnlyList<SlotSp
     internal bool IsRolled => Spans.Count > 0 && !IsOnlyAdded;
 }
 
-public sealed record SlotSpan(SlotActivity Activity, DateTimeOffset From, DateTimeOffset To, string Detail = "");
+internal sealed record SlotSpan(SlotActivity Activity, DateTimeOffset From, DateTimeOffset To, string Detail = "");
 
 [JsonConverter(typeof(JsonStringEnumConverter<SlotActivity>))]
-public enum SlotActivity
+internal enum SlotActivity
 {
     /// <summary>Restart record put, cluster flushed; still serving.</summary>
     Preparing,
@@ -94,11 +94,11 @@ public enum SlotActivity
     Failed,
 }
 
-public sealed record HealthSpan(HealthStatus Status, DateTimeOffset From, DateTimeOffset To);
+internal sealed record HealthSpan(HealthStatus Status, DateTimeOffset From, DateTimeOffset To);
 
 /// <summary>A time in which a client of the proof got no acknowledged answer.</summary>
 /// <param name="Client">E.g. <c>writer 1</c>.</param>
-public sealed record TimelineGap(string Client, DateTimeOffset From, DateTimeOffset To)
+internal sealed record TimelineGap(string Client, DateTimeOffset From, DateTimeOffset To)
 {
     [JsonIgnore]
     public TimeSpan Length => To - From;
@@ -110,4 +110,4 @@ public sealed record TimelineGap(string Client, DateTimeOffset From, DateTimeOff
 /// <summary>A time in which a rule made the roll wait.</summary>
 /// <param name="Rule">Name of the rule, e.g. <c>copy-outside-set</c>.</param>
 /// <param name="Reason">What blocked: shard, node, setting; and what would fix it.</param>
-public sealed record TimelineWait(string Rule, string Reason, DateTimeOffset From, DateTimeOffset To);
+internal sealed record TimelineWait(string Rule, string Reason, DateTimeOffset From, DateTimeOffset To);

@@ -1,3 +1,5 @@
+using Quorum.Rollout.Observing;
+
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>

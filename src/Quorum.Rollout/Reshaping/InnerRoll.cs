@@ -1,4 +1,5 @@
 using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Reshaping;

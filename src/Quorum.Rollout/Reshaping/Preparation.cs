@@ -1,3 +1,4 @@
+using Quorum.Rollout.Observing;
 using static Quorum.Rollout.Reshaping.ReshapeDecider;
 
 namespace Quorum.Rollout.Reshaping;

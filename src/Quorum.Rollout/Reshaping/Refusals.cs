@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
 using static Quorum.Foundation.Words;
 using static Quorum.Rollout.Rules.RuleAdvice;
 

@@ -1,4 +1,5 @@
 using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Reshaping;
 

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Reshaping;
 
-public enum ReshapeKind
+internal enum ReshapeKind
 {
     Wait,
 
@@ -45,7 +46,7 @@ public enum ReshapeKind
 }
 
 /// <summary>The next step in adding slots, removing slots or changing their roles.</summary>
-public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
+internal sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
 {
     /// <summary>What the run waits for, or all reasons why it halts.</summary>
     public ImmutableArray<Finding> Why { get; init; } = [];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rollout.Reshaping;
 
@@ -7,7 +8,7 @@ namespace Quorum.Rollout.Reshaping;
 /// only performs a roll. After a crash, the next run resumes from what ECS and Elasticsearch report, even if the configuration has changed.
 /// Create a new driver for each run.
 /// </summary>
-public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
+internal sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 {
     private const int MaxCleanupAttempts = 10;
 

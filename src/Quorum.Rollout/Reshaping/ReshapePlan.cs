@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
 using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Reshaping;
 
 /// <param name="Copies">The number of shard copies that this step moves off the slots, based on what they hold now.</param>
-public sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, int Copies, long Bytes, string Text)
+internal sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, int Copies, long Bytes, string Text)
 {
     /// <summary>
     /// The estimated duration of a drain and the recovery rate of its slowest node. Null for short drains and for other steps.
@@ -13,7 +14,7 @@ public sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, 
 }
 
 /// <summary>Lists the steps from the present cluster to the declared one. The new slots need not exist yet.</summary>
-public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArray<ReshapeStep> Steps)
+internal sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArray<ReshapeStep> Steps)
 {
     /// <summary>Returns the steps that add, change and remove slots, and any reasons to refuse the change.</summary>
     /// <param name="ecs">The state of every slot's ECS service, including the slots being removed.</param>

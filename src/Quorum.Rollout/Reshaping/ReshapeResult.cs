@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Rollout.Reshaping;
 
@@ -7,7 +8,7 @@ namespace Quorum.Rollout.Reshaping;
 /// complete, because that roll's result has the reason.</param>
 /// <param name="Removed">The slots that have no data and no service any more, so their instances can be deleted. Empty unless the reshaping
 /// completed.</param>
-public sealed record ReshapeResult(
+internal sealed record ReshapeResult(
     RollEnd End,
     ImmutableArray<Finding> Why,
     ImmutableArray<RollResult> Rolls,
@@ -15,7 +16,7 @@ public sealed record ReshapeResult(
     DrainPace Pace);
 
 /// <summary>How much data was moved off drained slots, and how long that took.</summary>
-public readonly record struct DrainPace(long Bytes, TimeSpan Took)
+internal readonly record struct DrainPace(long Bytes, TimeSpan Took)
 {
     public bool IsKnown => Bytes > 0 && Took > TimeSpan.Zero;
 }

@@ -1,3 +1,4 @@
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Reshaping;

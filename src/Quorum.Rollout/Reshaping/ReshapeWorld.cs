@@ -1,10 +1,13 @@
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
+
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
 /// Makes the calls that are needed only to reshape a cluster, such as draining or removing a slot. Each call is safe to retry, and throws
 /// the same exceptions as <see cref="IEcsPort"/>.
 /// </summary>
-public interface IReshapePort
+internal interface IReshapePort
 {
     /// <summary>Registers a node shutdown of type <c>remove</c>, so that Elasticsearch moves all shards off the node.</summary>
     ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation);
@@ -27,7 +30,7 @@ public interface IReshapePort
 /// <summary>The clients and callbacks that Quorum uses to add slots, remove slots or change their roles.</summary>
 /// <param name="For">Creates the clients for a list of slots. A client identifies a slot by its index in that list, so each list needs its
 /// own clients. All clients must use the same owner for the cluster's lock.</param>
-public sealed record ReshapeWorld(Func<Goal, RollWorld> For, IReshapePort Port)
+internal sealed record ReshapeWorld(Func<Goal, RollWorld> For, IReshapePort Port)
 {
     /// <summary>
     /// Runs before the first slot is drained, excluded from voting or stopped. <see cref="RollWorld.BeforeFirstSet"/> is the equivalent for

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Reshaping;
 

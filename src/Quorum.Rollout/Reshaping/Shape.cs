@@ -1,7 +1,7 @@
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>The declared slots of a cluster, plus the existing slots that are no longer declared.</summary>
-public sealed class Shape
+internal sealed class Shape
 {
     private readonly IReadOnlyDictionary<string, long> _diskBytes;
 

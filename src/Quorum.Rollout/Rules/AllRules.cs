@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Rules;
 
 /// <summary>Every rule, in the order in which they are asked: what refuses for good comes before what only waits.</summary>
-public static class AllRules
+internal static class AllRules
 {
     private static readonly Func<Policy, TimeSpan>
         NoWait = _ => TimeSpan.Zero,

@@ -1,3 +1,4 @@
+using Quorum.Rollout.Observing;
 using static Quorum.Foundation.Words;
 using static Quorum.Rollout.Rules.RuleAdvice;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Rules;
 

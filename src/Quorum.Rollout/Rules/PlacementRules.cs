@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
 using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Rules;

@@ -8,7 +8,7 @@ namespace Quorum.Rollout.Rules;
 /// What speaks against taking the set down now. What blocks a set must also block every larger one. Finding nothing must be cheap, because
 /// a rehearsal does so millions of times.
 /// </param>
-public sealed record RollRule(
+internal sealed record RollRule(
     string Name, string BlocksWhen, Func<Policy, TimeSpan> Patience, Func<RollView, SlotSet, Obstacle?> Find)
 {
     /// <summary>False for a rule without which nothing can be known at all.</summary>
@@ -31,7 +31,7 @@ public sealed record RollRule(
 }
 
 /// <summary>What a rule found, in words; see <see cref="Finding"/>.</summary>
-public sealed record Obstacle(string Text, string WayOut)
+internal sealed record Obstacle(string Text, string WayOut)
 {
     /// <summary>It ends with a move or a shrink that is under way, so even a rule that otherwise halts at once waits for it.</summary>
     internal bool IsPassing { get; init; }

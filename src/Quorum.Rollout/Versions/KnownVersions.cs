@@ -10,7 +10,7 @@ namespace Quorum.Rollout.Versions;
 /// The one place that knows which Elasticsearch versions, and which steps between them, lose or block data. The list is the dated file
 /// <c>images/known-versions.json</c>. The image, the checks before a deployment and the roll's rule all ask here.
 /// </summary>
-public sealed class KnownVersions
+internal sealed class KnownVersions
 {
     public const string Downgrade = "downgrade";
 
@@ -239,11 +239,11 @@ public sealed class KnownVersions
 /// <param name="Name">What <c>--allow-versions</c> takes.</param>
 /// <param name="From">First affected version.</param>
 /// <param name="To">Last affected version, inclusive.</param>
-public sealed record BadVersion(string Name, string From, string To, string FixedIn, string Problem, string Source);
+internal sealed record BadVersion(string Name, string From, string To, string FixedIn, string Problem, string Source);
 
 /// <summary>A step between two ranges of versions that must not be taken.</summary>
 /// <param name="NeverStarts">See <see cref="KnownProblem.NeverStarts"/>.</param>
-public sealed record BadStep(
+internal sealed record BadStep(
     string Name, string FromAtLeast, string FromAtMost, string ToAtLeast, string ToAtMost, string Problem, string WayOut, string Source,
     bool NeverStarts = false);
 
@@ -251,4 +251,4 @@ public sealed record BadStep(
 /// <param name="NeverStarts">
 /// Elasticsearch itself refuses the step. Allowed by name, an image may be built and pushed, but no roll gives it a data path.
 /// </param>
-public sealed record KnownProblem(string Name, string Text, string WayOut, string Source, bool NeverStarts);
+internal sealed record KnownProblem(string Name, string Text, string WayOut, string Source, bool NeverStarts);

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Quorum.ApiModels;
 using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Infra.Export;
 
 namespace Build.Tests.Aws;
 

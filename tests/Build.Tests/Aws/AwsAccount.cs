@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.GitHub;
 
 namespace Build.Tests.Aws;

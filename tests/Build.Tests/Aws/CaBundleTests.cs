@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Quorum.Clients.Internet;
+using Quorum.Base.Clients.Internet;
 
 namespace Build.Tests.Aws;
 

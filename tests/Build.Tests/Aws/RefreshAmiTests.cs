@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Build.Tests.Workflows;
-using Quorum.Provisioning.Pinning;
+using Quorum.Base.Stack.Pinning;
 
 namespace Build.Tests.Aws;
 

@@ -1,5 +1,5 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
-using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
 

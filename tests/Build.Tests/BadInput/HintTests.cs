@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
-using Quorum.Build.Targets;
+using Quorum.Base.Input.Settings;
+using Quorum.Build.Engine;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Pipeline;
-using Quorum.Settings;
+using Quorum.Hosting.Runner;
+using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Input.Settings;
-using Quorum.Pipeline;
-using Quorum.Settings;
+using Quorum.Infra.Config;
+using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using CsCheck;
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Settings;
+using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

@@ -1,7 +1,7 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Settings;
-using Quorum.Smoke;
+using Quorum.Pipeline.Plan;
+using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Build.Tests.BadInput;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Pipeline;
+using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

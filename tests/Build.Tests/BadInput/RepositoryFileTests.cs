@@ -1,10 +1,10 @@
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack.Pinning;
+using Quorum.Features.Images.Pinning;
 using Quorum.Foundation;
-using Quorum.Images;
-using Quorum.Pipeline;
-using Quorum.Provisioning.Pinning;
-using Quorum.Roll;
+using Quorum.Pipeline.Plan;
 using Quorum.Rollout.Versions;
-using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
 

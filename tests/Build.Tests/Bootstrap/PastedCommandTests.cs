@@ -1,6 +1,6 @@
 using CsCheck;
+using Quorum.Base.Running.Display;
 using Quorum.Foundation;
-using Quorum.Running.Display;
 
 namespace Build.Tests.Bootstrap;
 

@@ -23,7 +23,7 @@ public sealed partial class CodeSampleTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Sample_ThatAnApplicationGets_CompilesWithoutQuorum()
     {
-        var sample = Path.Combine(ProcessRun.Repository, "src", "Quorum.Stages", "Logins", "Samples", "hello.cs.txt");
+        var sample = Path.Combine(ProcessRun.Repository, "src", "Quorum.Stages", "Features", "Logins", "Samples", "hello.cs.txt");
 
         Assert.Empty(CompiledBuild.ErrorsOfSingleFile(File.ReadAllText(sample)));
     }

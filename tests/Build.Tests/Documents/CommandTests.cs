@@ -1,5 +1,5 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Rollout;
-using Quorum.Settings;
 
 namespace Build.Tests.Documents;
 

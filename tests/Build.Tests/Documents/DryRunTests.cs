@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Build.Tests.BadInput;
-using Quorum.Build.Targets;
-using Quorum.Running;
+using Quorum.Base.Running;
+using Quorum.Build.Engine;
 
 namespace Build.Tests.Documents;
 

@@ -1,14 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
-using Quorum.Clients.Changes;
-using Quorum.Cluster.Deployments;
-using Quorum.Roll;
-using Quorum.Running.Unfinished;
-using Quorum.Smoke;
-using Quorum.Snapshots.Repair;
-using Quorum.Snapshots.Restore;
-using Quorum.Stack;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Running.Unfinished;
+using Quorum.Base.Stack;
+using Quorum.Features.Snapshots.Unfinished;
+using Quorum.Features.Status;
 
 namespace Build.Tests.Documents;
 

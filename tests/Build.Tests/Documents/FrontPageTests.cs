@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Settings;
+using Quorum.Base.Input.Settings;
 
 namespace Build.Tests.Documents;
 

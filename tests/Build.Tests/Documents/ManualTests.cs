@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using Quorum.Documentation;
+using Quorum.Features.Documentation;
 using Quorum.Foundation;
-using Quorum.Reporting;
 
 namespace Build.Tests.Documents;
 

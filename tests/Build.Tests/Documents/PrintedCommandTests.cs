@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
-using Quorum.Input.Settings;
 
 namespace Build.Tests.Documents;
 
@@ -129,7 +129,7 @@ public sealed partial class PrintedCommandTests
     {
         var run = Invocations.Of(TestInput.Read("Deploy --deploy-region xx-north-9 --new-region xx-north-9"));
 
-        var settings = Quorum.Pipeline.GivenSettings.Read(TestInput.Read(Page.Arguments(run.Format(Advice.Status))));
+        var settings = Quorum.Pipeline.Plan.GivenSettings.Read(TestInput.Read(Page.Arguments(run.Format(Advice.Status))));
 
         Assert.Equal("xx-north-9", settings.Region);
     }

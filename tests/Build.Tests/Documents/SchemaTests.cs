@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Json.Schema;
-using Quorum.Pipeline;
-using Quorum.Settings;
+using Quorum.Base.Input.Settings;
+using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.Documents;
 

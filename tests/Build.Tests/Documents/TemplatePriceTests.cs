@@ -1,12 +1,11 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Clients.Pricing;
-using Quorum.Infra;
-using Quorum.Provisioning;
-using Quorum.Provisioning.Plan;
-using Quorum.Settings;
-using Quorum.Stack.Costs;
+using Quorum.Base.Clients.Pricing;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack.Costs;
+using Quorum.Base.Stack.Graph;
+using Quorum.Infra.Export;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Documents;

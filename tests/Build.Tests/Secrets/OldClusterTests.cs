@@ -1,6 +1,6 @@
 using System.Text;
 using Quorum.Foundation;
-using Quorum.Moving;
+using Quorum.Operations.Moving;
 
 namespace Build.Tests.Secrets;
 

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using Build.Tests.Aws;
+using Quorum.Base.Stack.Graph;
 using Quorum.GitHub;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Iam;
-using Quorum.Provisioning;
 
 namespace Build.Tests.Workflows;
 

@@ -3,10 +3,10 @@ using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Build.Tests.Documents;
-using Quorum.Certificates;
-using Quorum.Clients.Changes;
-using Quorum.Pipeline;
-using Quorum.Rollout;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Running;
+using Quorum.Features.Certificates;
+using Quorum.Rollout.Observing;
 
 namespace Build.Tests.Workflows;
 

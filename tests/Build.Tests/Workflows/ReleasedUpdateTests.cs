@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.RegularExpressions;
-using Quorum.Documentation;
+using Quorum.Features.Documentation;
+using Quorum.Features.Updates;
 using Quorum.Foundation;
-using Quorum.Updates;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;

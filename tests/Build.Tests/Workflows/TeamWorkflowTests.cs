@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Updates;
+using Quorum.Features.Updates;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;

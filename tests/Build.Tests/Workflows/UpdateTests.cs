@@ -1,5 +1,5 @@
+using Quorum.Features.Updates;
 using Quorum.Foundation;
-using Quorum.Updates;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;

@@ -1,7 +1,6 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
-using Quorum.Input.Settings;
-using Quorum.Reporting;
-using Quorum.Reports;
+using Quorum.Hosting.Reports;
 
 namespace Build.Tests.Workflows;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Quorum.Base.Clients.Local;
 using Quorum.Foundation;
-using Quorum.Local;
 
 namespace Build.Tests.Workstations;
 

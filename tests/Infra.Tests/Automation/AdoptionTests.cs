@@ -1,11 +1,10 @@
 using System.Net;
 using System.Text.Json;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Finding;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Stack;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Finding;
-using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Automation;
 

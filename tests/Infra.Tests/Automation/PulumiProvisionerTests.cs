@@ -1,10 +1,9 @@
 using System.Diagnostics;
 using System.Net;
-using Quorum.Clients.Local;
+using Quorum.Base.Clients.Local;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack;
 
 namespace Infra.Tests.Automation;
 

@@ -5,11 +5,11 @@ using Amazon.ECS;
 using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack;
-using Quorum.Tests.Clients.Access;
+using Quorum.Tests.Base.Clients.Access;
 using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Automation;

@@ -3,14 +3,13 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.EC2;
 using Amazon.EC2.Model;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Finding;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
-using Quorum.Provisioning;
-using Quorum.Stack;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Finding;
-using Quorum.Stack.Graph;
-using Quorum.Tests.Clients.Access;
+using Quorum.Tests.Base.Clients.Access;
 
 namespace Infra.Tests.Automation;
 

@@ -1,7 +1,6 @@
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack;
 using static Infra.Tests.Automation.Recorded;
 
 namespace Infra.Tests.Automation;

@@ -6,12 +6,11 @@ using Amazon.ECS;
 using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Clients.Local;
+using Quorum.Base.Clients.Local;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Engines;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Stack;
-using Quorum.Stack.Engines;
-using Quorum.Tests.Clients.Access;
+using Quorum.Tests.Base.Clients.Access;
 using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Automation;

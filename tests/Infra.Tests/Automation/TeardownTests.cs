@@ -1,5 +1,5 @@
+using Quorum.Base.Stack;
 using Quorum.Foundation;
-using Quorum.Stack;
 
 namespace Infra.Tests.Automation;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Provisioning;
-using Quorum.Stack.Engines;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 
 namespace Infra.Tests.Automation;
 

@@ -4,12 +4,13 @@ using Pulumi;
 using Pulumi.Automation;
 using Pulumi.Aws.Ebs;
 using Pulumi.Aws.Ec2;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
+using Quorum.Base.Stack.Pinning;
 using Quorum.Infra;
 using Quorum.Infra.Components;
-using Quorum.Provisioning;
-using Quorum.Provisioning.Pinning;
-using Quorum.Provisioning.Policies;
-using Quorum.Stack.Engines;
+using Quorum.Infra.Config;
+using Quorum.Infra.Export;
 
 namespace Infra.Tests.Company;
 

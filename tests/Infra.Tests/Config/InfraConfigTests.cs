@@ -1,4 +1,5 @@
 using Quorum.Infra;
+using Quorum.Infra.Config;
 
 namespace Infra.Tests.Config;
 

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
 using Infra.Tests.Policies;
+using Quorum.Base.Input.Settings;
 using Quorum.Infra;
-using Quorum.Settings;
+using Quorum.Infra.Config;
 
 namespace Infra.Tests.Config;
 

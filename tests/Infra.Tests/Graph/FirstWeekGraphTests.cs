@@ -1,5 +1,4 @@
-using Quorum.Provisioning;
-using Quorum.Settings;
+using Quorum.Base.Stack.Graph;
 
 namespace Infra.Tests.Graph;
 

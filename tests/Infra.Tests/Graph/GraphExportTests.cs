@@ -2,9 +2,11 @@ using System.Net;
 using System.Text;
 using CsCheck;
 using Pulumi;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.Infra.Components;
-using Quorum.Provisioning;
+using Quorum.Infra.Config;
+using Quorum.Infra.Export;
 
 namespace Infra.Tests.Graph;
 

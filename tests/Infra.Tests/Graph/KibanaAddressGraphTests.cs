@@ -1,6 +1,7 @@
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.LocalCloud.Iam;
-using Quorum.Provisioning.Policies;
 
 namespace Infra.Tests.Graph;
 

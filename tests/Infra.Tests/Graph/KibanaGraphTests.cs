@@ -1,7 +1,8 @@
 using Infra.Tests.Policies;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Iam;
-using Quorum.Provisioning.Policies;
 
 namespace Infra.Tests.Graph;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Pulumi.Testing;
-using Quorum.Provisioning;
+using Quorum.Base.Stack.Graph;
 
 namespace Infra.Tests.Graph;
 

@@ -1,5 +1,5 @@
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra.Config;
-using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

@@ -1,9 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.History;
+using Quorum.Base.Stack.Graph;
+using Quorum.Features.History;
 using Quorum.Infra;
-using Quorum.Provisioning;
-using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
+using Quorum.Base.Stack.Company;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
-using Quorum.Stack.Company;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

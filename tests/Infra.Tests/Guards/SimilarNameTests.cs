@@ -1,7 +1,6 @@
 using Pulumi.Automation;
-using Quorum.Provisioning;
-using Quorum.Stack.Finding;
-using Quorum.Stack.Graph;
+using Quorum.Base.Stack.Finding;
+using Quorum.Base.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

@@ -1,11 +1,9 @@
 using Amazon.EC2;
 using Amazon.EC2.Model;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack;
-using Quorum.Stack.Graph;
-using Quorum.Tests.Clients.Access;
+using Quorum.Tests.Base.Clients.Access;
 
 namespace Infra.Tests.Guards;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Quorum.Provisioning;
-using Quorum.Stack.Engines;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

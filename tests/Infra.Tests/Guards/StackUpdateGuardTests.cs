@@ -1,15 +1,14 @@
 using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.EC2.Model;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Balancer;
+using Quorum.Base.Stack.Company;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack;
-using Quorum.Stack.Balancer;
-using Quorum.Stack.Company;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
-using Quorum.Tests.Clients.Access;
+using Quorum.Tests.Base.Clients.Access;
 using OperationType = Pulumi.Automation.OperationType;
 
 namespace Infra.Tests.Guards;

@@ -1,12 +1,13 @@
 using Amazon.EC2;
 using Amazon.EC2.Model;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Rollout;
-using Quorum.Settings;
-using Quorum.Stack;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
-using Quorum.Tests.Clients.Access;
+using Quorum.Rollout.Observing;
+using Quorum.Tests.Base.Clients.Access;
 
 namespace Infra.Tests.Guards;
 

@@ -1,6 +1,6 @@
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
-using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

@@ -1,7 +1,6 @@
-using Quorum.Clients.Pricing;
-using Quorum.Infra;
-using Quorum.Provisioning.Plan;
-using Quorum.Stack.Costs;
+using Quorum.Base.Clients.Pricing;
+using Quorum.Base.Stack.Costs;
+using Quorum.Infra.Export;
 
 namespace Infra.Tests.Plan;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
-using Quorum.Provisioning;
-using Quorum.Provisioning.Policies;
+using Quorum.Infra.Export;
 
 namespace Infra.Tests.Policies;
 

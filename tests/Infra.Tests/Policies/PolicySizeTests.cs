@@ -1,7 +1,7 @@
 using Pulumi.Testing;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.Infra.Export;
-using Quorum.Provisioning;
 
 namespace Infra.Tests.Policies;
 

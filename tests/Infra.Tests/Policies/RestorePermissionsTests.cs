@@ -1,6 +1,6 @@
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
-using Quorum.Settings;
-using Quorum.Snapshots;
 
 namespace Infra.Tests.Policies;
 

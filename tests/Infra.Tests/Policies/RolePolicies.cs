@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.LocalCloud.Iam;
-using Quorum.Provisioning;
 
 namespace Infra.Tests.Policies;
 

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.Infra.Components;
-using Quorum.Provisioning;
+using Quorum.Infra.Config;
 
 namespace Infra.Tests.Policies;
 

@@ -2,11 +2,12 @@ using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.KeyManagementService;
 using Amazon.Runtime;
-using Quorum.Clients.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Stack.Company;
+using Quorum.Base.Stack.Engines;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Stack.Company;
-using Quorum.Stack.Engines;
+using Quorum.Infra.Config;
 
 namespace Infra.Tests.Provider;
 

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
-using Quorum.Clients.Aws;
-using Quorum.Clients.Local;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Local;
 using Quorum.Infra;
 
 namespace Infra.Tests.Provider;

@@ -1,6 +1,7 @@
-using Quorum.Clients.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Stack.Engines;
 using Quorum.Infra;
-using Quorum.Stack.Engines;
+using Quorum.Infra.Config;
 
 namespace Infra.Tests.Provider;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Pulumi;
 using Pulumi.Testing;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.Infra.Export;
-using Quorum.Provisioning;
 
 namespace Infra.Tests.Provider;
 

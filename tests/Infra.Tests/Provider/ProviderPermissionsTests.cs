@@ -1,8 +1,10 @@
 using Infra.Tests.Policies;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Iam;
-using Quorum.Provisioning;
-using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Provider;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Provisioning;
+using Quorum.Base.Stack.Graph;
 
 namespace Infra.Tests.Provider;
 

@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Provisioning;
-using Quorum.Stack.Engines;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 
 namespace Infra.Tests.Provider;
 

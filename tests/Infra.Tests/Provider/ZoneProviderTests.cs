@@ -1,10 +1,9 @@
 using Amazon.EC2;
 using Amazon.Runtime;
+using Quorum.Base.Stack.Balancer;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.Infra.Config;
-using Quorum.Provisioning;
-using Quorum.Stack.Balancer;
-using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Provider;
 

@@ -1,8 +1,7 @@
 using Pulumi.Automation;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Stack;
-using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Provisioning;
 

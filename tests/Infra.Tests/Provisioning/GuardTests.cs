@@ -1,7 +1,8 @@
 using Pulumi.Automation;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
-using Quorum.Provisioning;
 
 namespace Infra.Tests.Provisioning;
 

@@ -1,14 +1,13 @@
 using Amazon.ECS.Model;
 using Infra.Tests.Policies;
-using Quorum.Clients.Pricing;
+using Quorum.Base.Clients.Pricing;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Stack.Costs;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Provisioning;
-using Quorum.Provisioning.Plan;
-using Quorum.Provisioning.Policies;
-using Quorum.Roll;
-using Quorum.Secrets;
-using Quorum.Stack.Costs;
+using Quorum.Infra.Export;
 using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Provisioning;

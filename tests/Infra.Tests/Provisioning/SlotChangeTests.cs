@@ -1,7 +1,7 @@
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Provisioning;
 
 namespace Infra.Tests.Provisioning;
 
@@ -21,7 +21,7 @@ public sealed class SlotChangeTests
     [InlineData("es-a1", ShardState.Unassigned, null, "es-b2", null)]
     [InlineData(null, ShardState.Unassigned, null, "es-b2", "may be on es-b2")]
     [InlineData(null, ShardState.Unassigned, null, "es-b1", null)]
-    public void Volumes_WithAShardsCopies_NeedAStartedOneThatStays(
+    internal void Volumes_WithAShardsCopies_NeedAStartedOneThatStays(
         string? primary, ShardState state, string? replica, string downSlot, string? refusal)
     {
         ShardCopy[] copies =

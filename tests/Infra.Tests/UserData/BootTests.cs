@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Quorum.Status;
+using Quorum.Features.Status;
 
 namespace Infra.Tests.UserDataScript;
 

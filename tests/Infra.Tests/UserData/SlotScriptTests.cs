@@ -86,7 +86,7 @@ public sealed class SlotScriptTests : IDisposable
 
         Assert.NotEqual(0, code);
         Assert.False(Called("mkfs") || Called("mount "));
-        Assert.Equal($"volume vol-0abc does not mount: {why}", Quorum.Status.MachineReader.BootFailureIn(output));
+        Assert.Equal($"volume vol-0abc does not mount: {why}", Quorum.Features.Status.MachineReader.BootFailureIn(output));
     }
 
     [Fact]
@@ -457,7 +457,7 @@ public sealed class SlotScriptTests : IDisposable
         for (var round = 0; round < 5000; round++)
         {
             var console = string.Concat(chance.GetItems(words, chance.Next(12)));
-            Assert.DoesNotMatch(@"\p{Cc}", Quorum.Status.MachineReader.BootFailureIn(console) ?? "");
+            Assert.DoesNotMatch(@"\p{Cc}", Quorum.Features.Status.MachineReader.BootFailureIn(console) ?? "");
         }
     }
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Quorum.Clients.Local;
+using Quorum.Base.Clients.Local;
 using Quorum.Foundation;
 using Quorum.LocalCloud;
 using Quorum.LocalCloud.Foundation;

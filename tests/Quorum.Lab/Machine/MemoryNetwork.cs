@@ -7,10 +7,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Quorum.Clients.Access;
-using Quorum.Clients.Aws;
+using Quorum.Base.Clients.Access;
+using Quorum.Base.Clients.Aws;
 using Quorum.LocalCloud.Foundation;
-using Quorum.Smoke;
+using Quorum.Operations.Roll.Proof;
 
 namespace Quorum.Testing.Machine;
 

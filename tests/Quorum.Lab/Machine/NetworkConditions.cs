@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorum.Base.Cluster.Slots;
 using Quorum.Foundation;
-using Quorum.Roll;
 
 namespace Quorum.Testing.Machine;
 

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Tests.Ecs;

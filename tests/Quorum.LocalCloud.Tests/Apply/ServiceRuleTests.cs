@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.CloudWatch;
 using Quorum.LocalCloud.Tests.Host;
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Ssm;
 using Quorum.LocalCloud.Tests.Host;

@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
 using Amazon.SimpleSystemsManagement;
-using Quorum.Access;
+using Quorum.Base.Clients.Access;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.LocalCloud.Tests.Ssm;

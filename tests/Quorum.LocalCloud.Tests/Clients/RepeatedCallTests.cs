@@ -3,11 +3,11 @@ using Amazon.SimpleSystemsManagement.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
-using Quorum.Roll;
-using Quorum.Rollout;
-using Quorum.Settings;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.LocalCloud.Tests.Clients;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.CloudWatch;
 
 namespace Quorum.LocalCloud.Tests.CloudWatch;

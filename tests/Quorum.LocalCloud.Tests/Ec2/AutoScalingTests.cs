@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
-using Quorum.Aws;
-using Quorum.Clients.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Tests.Host;

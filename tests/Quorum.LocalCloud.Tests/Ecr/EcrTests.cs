@@ -133,9 +133,9 @@ public sealed class EcrTests : IAsyncLifetime
     {
         await Assert.ThrowsAsync<LifecyclePolicyNotFoundException>(() =>
             Ecr.GetLifecyclePolicyAsync(new() { RepositoryName = Repository }));
-        await PutAsync(Registry.LifecyclePolicy.Text);
+        await PutAsync(Quorum.Base.Clients.Registry.LifecyclePolicy.Text);
         var kept = await Ecr.GetLifecyclePolicyAsync(new() { RepositoryName = Repository });
-        Assert.Equal(Registry.LifecyclePolicy.Text, kept.LifecyclePolicyText);
+        Assert.Equal(Quorum.Base.Clients.Registry.LifecyclePolicy.Text, kept.LifecyclePolicyText);
         Assert.Contains("rules", (await Assert.ThrowsAsync<InvalidParameterException>(() => PutAsync("{}"))).Message);
 
         Task PutAsync(string policy) => Ecr.PutLifecyclePolicyAsync(new() { RepositoryName = Repository, LifecyclePolicyText = policy });

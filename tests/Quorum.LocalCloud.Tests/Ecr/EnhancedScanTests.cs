@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using Amazon.ECR;
 using Amazon.ECR.Model;
+using Quorum.Features.Images.Registry;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Tests.Host;
-using Quorum.Registry;
 
 namespace Quorum.LocalCloud.Tests.TargetPrefix;
 

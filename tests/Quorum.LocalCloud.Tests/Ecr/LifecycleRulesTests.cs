@@ -1,8 +1,8 @@
 using CsCheck;
-using Quorum.Images;
+using Quorum.Base.Clients.Registry;
+using Quorum.Features.Images.Content;
 using Quorum.LocalCloud.Ecr;
 using Quorum.LocalCloud.Oci;
-using Quorum.Registry;
 
 namespace Quorum.LocalCloud.Tests.TargetPrefix;
 

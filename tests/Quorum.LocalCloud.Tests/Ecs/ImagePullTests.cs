@@ -1,8 +1,9 @@
+using Quorum.Base.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.Models.Ecs;
-using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.LocalCloud.Tests.Ecs;

@@ -1,4 +1,4 @@
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.Models.Ecs;
 

@@ -1,5 +1,5 @@
 using Amazon.ECS;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.LocalCloud.Tests.Host;
 
 namespace Quorum.LocalCloud.Tests.Ecs;

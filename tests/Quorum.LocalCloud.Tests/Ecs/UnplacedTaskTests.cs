@@ -1,8 +1,8 @@
 using System.Text;
 using Amazon.CloudWatchLogs;
+using Quorum.Base.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Tests.Host;
-using Quorum.Roll;
 using Quorum.Rollout;
 
 namespace Quorum.LocalCloud.Tests.Ecs;

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations;
-using Quorum.Declarations.Fit;
-using Quorum.Images.Config;
-using Quorum.Infra;
+using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Fit;
+using Quorum.Features.Images.Config;
+using Quorum.Infra.Config;
 using Quorum.Models.Elasticsearch;
 using Quorum.Models.Kernel;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;

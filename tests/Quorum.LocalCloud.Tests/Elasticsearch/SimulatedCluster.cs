@@ -7,7 +7,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
 
 /// <summary>Simulated nodes with real HTTP on loopback addresses of their own.</summary>
-public sealed class SimulatedCluster : INodeController, ITaskEvents
+internal sealed class SimulatedCluster : INodeController, ITaskEvents
 {
     /// <summary>A simulated node starts faster than a Java process: nothing of interest happens in between.</summary>
     public static readonly ElasticsearchOptions Timings = new()

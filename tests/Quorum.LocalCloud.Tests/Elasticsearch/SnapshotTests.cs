@@ -1,8 +1,8 @@
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Smoke;
+using Quorum.Features.Snapshots;
 using Quorum.Foundation;
-using Quorum.Smoke;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Restore;
+using Quorum.Operations.Restore.Steps;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
 

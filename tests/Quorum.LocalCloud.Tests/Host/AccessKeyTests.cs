@@ -1,5 +1,5 @@
 using System.Net;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.LocalCloud.Tests.Host;
 

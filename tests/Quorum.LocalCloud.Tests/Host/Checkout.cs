@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
+using Quorum.Base.Input.Settings;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Protocol;
-using Quorum.Settings;
 
 namespace Quorum.LocalCloud.Tests.Host;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Tests.Host;

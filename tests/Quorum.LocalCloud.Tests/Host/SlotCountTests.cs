@@ -1,7 +1,8 @@
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Models.Ecs;
-using Quorum.Provisioning;
-using Quorum.Settings;
 
 namespace Quorum.LocalCloud.Tests.Host;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Microsoft.AspNetCore.Builder;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Host;
 using Quorum.LocalCloud.Protocol;
@@ -10,7 +10,7 @@ using Quorum.LocalCloud.Protocol;
 namespace Quorum.LocalCloud.Tests.Host;
 
 /// <summary>An embedded AWS of a test's own: a folder and a port nobody else has, gone with the test.</summary>
-public sealed class TestCloud : IAsyncDisposable
+internal sealed class TestCloud : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60), PollInterval = TimeSpan.FromMilliseconds(20);
     private readonly Action<WebApplication, World, AwsOperations> _areas;

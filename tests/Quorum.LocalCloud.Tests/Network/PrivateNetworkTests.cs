@@ -1,6 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Quorum.Cluster;
+using Quorum.Base.Cluster;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Features.Status;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Network;
@@ -8,9 +11,6 @@ using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Tests.Elasticsearch;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.LocalCloud.Tests.Ssm;
-using Quorum.Pipeline;
-using Quorum.Settings;
-using Quorum.Status;
 
 namespace Quorum.LocalCloud.Tests.Network;
 
@@ -48,7 +48,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
             Assert.DoesNotContain(foreignListeners, other => other.Pending());
             using var context = new StageContext(settings, SystemClock.Instance);
             var cluster = await context.FindClusterAsync(default);
-            Assert.Equal(Rollout.HealthStatus.Green, (await cluster.Status.ReadAsync(default)).Health);
+            Assert.Equal(Quorum.Rollout.Observing.HealthStatus.Green, (await cluster.Status.ReadAsync(default)).Health);
         }
         finally
         {

@@ -16,7 +16,7 @@ public sealed class RegistryHarness : IAsyncDisposable
 
     private RegistryHarness(TestCloud cloud) => Cloud = cloud;
 
-    public TestCloud Cloud { get; }
+    internal TestCloud Cloud { get; }
 
     public AmazonECRClient Ecr { get; private set; } = null!;
 

@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Logins;
 using Quorum.LocalCloud.Tests.Elasticsearch;
-using Quorum.Secrets;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
-using Quorum.Access;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Access;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Certificates;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Tests.Elasticsearch;
-using Quorum.Secrets;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Tests.Elasticsearch;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Restore;
+using Quorum.Operations.Restore.Steps;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 

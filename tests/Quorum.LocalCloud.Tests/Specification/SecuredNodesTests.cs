@@ -1,8 +1,8 @@
-using Quorum.Cluster.Slots;
-using Quorum.Elasticsearch;
-using Quorum.Roll;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Features.Logins;
 using Quorum.Rollout;
-using Quorum.Secrets;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 

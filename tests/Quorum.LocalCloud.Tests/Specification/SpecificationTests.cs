@@ -1,6 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.LocalCloud.Tests.Specification;

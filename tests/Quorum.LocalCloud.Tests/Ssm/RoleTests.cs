@@ -53,7 +53,7 @@ public sealed class RoleTests
     }
 
     /// <summary>Policy | action | resource | ruling.</summary>
-    public static TheoryData<string, string, string, Ruling> Policies => new()
+    public static IEnumerable<ITheoryDataRow> Policies => new TheoryData<string, string, string, Ruling>
     {
         { Allow("s3:Get*", "arn:aws:s3:::b/*"), "s3:GetObject", "arn:aws:s3:::b/x", Ruling.Allowed },
         { Allow("s3:Get*", "arn:aws:s3:::b/*"), "s3:PutObject", "arn:aws:s3:::b/x", Ruling.NotAllowed },
@@ -84,7 +84,7 @@ public sealed class RoleTests
 
     [Theory]
     [MemberData(nameof(Policies))]
-    public void Policy_IsEvaluatedAsIamDoes(string policy, string action, string resource, Ruling expected) => Assert.Equal(
+    internal void Policy_IsEvaluatedAsIamDoes(string policy, string action, string resource, Ruling expected) => Assert.Equal(
         expected,
         PolicyEvaluator.Evaluate([policy], action, resource, new Dictionary<string, string> { ["aws:PrincipalArn"] = "me" }));
 

@@ -1,8 +1,9 @@
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Base.Cluster.Records;
 using Quorum.LocalCloud.Tests.Host;
-using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.LocalCloud.Tests.Ssm;
 

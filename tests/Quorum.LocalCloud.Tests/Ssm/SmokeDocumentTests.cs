@@ -4,6 +4,7 @@ using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Infra;
 using Quorum.Infra.Components;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Resources;

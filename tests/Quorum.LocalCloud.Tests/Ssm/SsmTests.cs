@@ -1,7 +1,7 @@
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.LocalCloud.Tests.Host;
 
 namespace Quorum.LocalCloud.Tests.Ssm;

@@ -7,6 +7,7 @@ using Amazon.SecurityToken;
 using Amazon.SecurityToken.Model;
 using Quorum.GitHub;
 using Quorum.Infra;
+using Quorum.Infra.Export;
 using Quorum.LocalCloud.Tests.Host;
 
 namespace Quorum.LocalCloud.Tests.Sts;

@@ -97,7 +97,7 @@ public sealed class DeploymentTests
     [Theory]
     [InlineData(false, EcsRolloutState.InProgress)]
     [InlineData(true, EcsRolloutState.Failed)]
-    public void Breaker_CrashAfterRunning_CountsOnlyWithAHealthCheck(bool healthCheck, EcsRolloutState expected)
+    internal void Breaker_CrashAfterRunning_CountsOnlyWithAHealthCheck(bool healthCheck, EcsRolloutState expected)
     {
         var world = new EcsWorld { Fate = _ => "crash" };
         world.Register(healthCheck: healthCheck);

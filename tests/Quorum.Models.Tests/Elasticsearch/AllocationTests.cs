@@ -19,7 +19,7 @@ public sealed class AllocationTests
     [Theory]
     [InlineData(true, HealthStatus.Yellow)]
     [InlineData(false, HealthStatus.Green)]
-    public void MissingZone_WithForcedAwareness_KeepsItsCopiesUnassigned(bool forced, HealthStatus status)
+    internal void MissingZone_WithForcedAwareness_KeepsItsCopiesUnassigned(bool forced, HealthStatus status)
     {
         var scene = Scene.Formed(forced: forced, perZone: 2);
         scene.Index(replicas: 2, shards: 3);
@@ -73,7 +73,7 @@ public sealed class AllocationTests
     [Theory]
     [InlineData(true, HealthStatus.Yellow)]
     [InlineData(false, HealthStatus.Green)]
-    public void RunningDelay_OnMasterChange_StartsAnew(bool anew, HealthStatus status)
+    internal void RunningDelay_OnMasterChange_StartsAnew(bool anew, HealthStatus status)
     {
         var scene = Scene.Formed(options: new ElasticsearchOptions { DelayStartsAnewOnMasterChange = anew }, perZone: 2);
         // Copies on the nodes that do not vote, so that the delay is the only thing a new master changes.

@@ -133,7 +133,7 @@ public sealed class ReshapingTests
     [Theory]
     [InlineData(NodeRoles.Master, "has shard data")]
     [InlineData(NodeRoles.Ingest, "has index metadata")]
-    public void Node_WithoutItsDataRole_StartsOnlyAfterItsStaleCopiesAreDeleted(NodeRoles roles, string refusal)
+    internal void Node_WithoutItsDataRole_StartsOnlyAfterItsStaleCopiesAreDeleted(NodeRoles roles, string refusal)
     {
         FormCluster(("es-a2", Hot), ("es-b2", Hot));
         _scene.Index();

@@ -3,12 +3,15 @@ namespace Quorum.Tests.Architecture;
 /// <summary>Each folder and each project knows only what is below it.</summary>
 public sealed class ArchitectureTests
 {
-    /// <summary>The top folders of Quorum.Stages. Each may use only those before it.</summary>
+    /// <summary>The floors of Quorum.Stages and their folders. Each folder may use only those before it.</summary>
     internal static readonly string[] Layers =
     [
-        "Input", "Clients", "Running", "Stack", "Cluster", "Images", "Logins", "Inspection", "Alarms", "Snapshots", "Kibana",
-        "Declarations", "Local", "Secrets", "Certificates", "History", "Capacity", "Moving", "Status", "Verification", "Roll", "Smoke",
-        "Rotation", "Restore", "Drills", "Destroying", "Documentation", "Updates", "Deploy", "Reports", "Hosting",
+        .. Floor("Base", "Input Clients Running Stack Cluster"),
+        .. Floor("Features", "Images Logins Inspection Alarms Snapshots Kibana Declarations Local Secrets Certificates Capacity"),
+        .. Floor("Features", "Smoke Status Verification History Documentation Updates"),
+        .. Floor("Operations", "Roll Rollback Rotation Restore Moving Drills Destroying"),
+        .. Floor("Pipeline", "Plan BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster"),
+        .. Floor("Hosting", "Reports Runner"),
     ];
 
     private const int UsesShown = 4;
@@ -51,14 +54,16 @@ public sealed class ArchitectureTests
     public void Layers_OfTheStages_UseOnlyThoseBeforeThem()
     {
         using var compiled = new CompiledProject("Quorum.Stages");
-        var folders = SourceTree.TypesOf("Quorum.Stages").Select(type => type.Folder.Split('/')[0]);
+        var folders = SourceTree.TypesOf("Quorum.Stages").Select(type => LayerName(type.Folder));
 
         var upwards = compiled.Uses().Where(use => LayerOf(use.UsedFolder) > LayerOf(use.Folder));
 
         Assert.Equal(Layers.Order(), folders.Distinct().Order());
         Assert.Equal("", string.Join('\n', upwards));
 
-        static int LayerOf(string folder) => Array.IndexOf(Layers, folder.Split('/')[0]);
+        static int LayerOf(string folder) => Array.IndexOf(Layers, LayerName(folder));
+
+        static string LayerName(string folder) => string.Join('/', folder.Split('/').Take(2));
     }
 
     /// <param name="allowed">Our own projects that this one may know.</param>
@@ -95,6 +100,8 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(others, name =>
             !name.StartsWith("System.", StringComparison.Ordinal) || name.StartsWith("System.Net", StringComparison.Ordinal));
     }
+
+    private static IEnumerable<string> Floor(string name, string folders) => folders.Split(' ').Select(folder => $"{name}/{folder}");
 
     private static HashSet<string> Reachable(IReadOnlyList<FolderUse> uses, string start)
     {

@@ -1,5 +1,5 @@
 using Mono.Cecil;
-using Quorum.Tests.Images;
+using Quorum.Tests.Features.Images;
 
 namespace Quorum.Tests.Architecture;
 
@@ -73,14 +73,19 @@ internal sealed class CompiledProject : IDisposable
     private static TypeDefinition Outermost(TypeDefinition type) => type.DeclaringType is { } outer ? Outermost(outer) : type;
 
     /// <summary>
-    /// Returns the folder of a type's file. Deeper folders count as the one above them, except that each client and each
-    /// kind of input counts by itself.
+    /// Returns the folder of a type's file. Deeper folders count as the one above them, except that each folder on a floor
+    /// of Quorum.Stages, each client and each kind of input counts by itself.
     /// It is empty for a type that the compiler made, and for one beside the folders, which puts them together.
     /// </summary>
     private string Folder(TypeDefinition type)
     {
         var folders = _folders[type.FullName.Split('`')[0]].FirstOrDefault("").Split('/');
-        var depth = folders[0] is "Input" or "Clients" ? 2 : 1;
+        var depth = (_module.Assembly.Name.Name, folders) switch
+        {
+            ("Quorum.Stages", ["Base", "Input" or "Clients", ..]) => 3,
+            ("Quorum.Stages", _) => 2,
+            _ => 1,
+        };
         return string.Join('/', folders.Take(depth));
     }
 }

@@ -1,4 +1,4 @@
-using Quorum.Tests.Images;
+using Quorum.Tests.Features.Images;
 
 namespace Quorum.Tests.Architecture;
 

@@ -1,32 +1,38 @@
-using Quorum.Tests.Images;
+using Quorum.Tests.Features.Images;
 
 namespace Quorum.Tests.Architecture;
 
-/// <summary>Checks that each type's namespace matches its folder, unless the type was already released in another namespace.</summary>
 public sealed class NamespaceTests
 {
-    private const string ExceptionsFile = "tests/Quorum.Tests/Architecture/released-namespaces.txt";
+    public static TheoryData<string> Projects =>
+    [
+        .. from parent in (string[])["src", "simulator"]
+           from folder in Directory.EnumerateDirectories(Path.Combine(Repository.Root, parent))
+           select Path.GetFileName(folder),
+    ];
 
-    private static readonly string[] Projects =
-        [.. Directory.EnumerateDirectories(Path.Combine(Repository.Root, "src")).Select(folder => Path.GetFileName(folder))];
-
-    private static string[] ListedExceptions =>
-        [.. File.ReadLines(Path.Combine(Repository.Root, ExceptionsFile)).Where(line => !line.StartsWith('#'))];
-
-    [Fact]
-    public void Types_OutsideTheNamespaceOfTheirFolder_AreExactlyThoseOfTheList()
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void Namespace_OfEachType_FollowsItsFolder(string project)
     {
-        var misplaced = Projects.SelectMany(Misplaced).ToList();
+        var types = SourceTree.TypesOf(project);
 
-        Assert.NotEmpty(misplaced);
-        Assert.Empty(misplaced.Where(type => !type.IsPublic).Select(type => type.FullName));
-        Assert.Empty(misplaced.Select(type => type.FullName).Except(ListedExceptions));
-        Assert.Empty(ListedExceptions.Except(misplaced.Select(type => type.FullName)));
+        var misplaced = from type in types
+                        let expected = $"{SourceTree.RootNamespaceOf(project)}.{type.Folder.Replace('/', '.')}".TrimEnd('.')
+                        where type.Namespace != expected
+                        select $"{type.FullName} belongs in {expected}";
+
+        Assert.NotEmpty(types);
+        Assert.Empty(misplaced);
     }
 
-    private static IEnumerable<DeclaredType> Misplaced(string project) =>
-        from type in SourceTree.TypesOf(project)
-        let expected = $"{SourceTree.RootNamespaceOf(project)}.{type.Folder.Replace('/', '.')}".TrimEnd('.')
-        where type.Namespace != expected
-        select type;
+    /// <summary>The public types of these two projects are in their API lists, which an analyzer checks.</summary>
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void Types_OutsideTheTwoApis_AreInternal(string project)
+    {
+        var hasApi = project is "Quorum.Build" or "Quorum.Infra";
+
+        Assert.Equal(hasApi, SourceTree.TypesOf(project).Any(type => type.IsPublic));
+    }
 }

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Tests.Images;
+using Quorum.Tests.Features.Images;
 
 namespace Quorum.Tests.Architecture;
 

@@ -1,8 +1,8 @@
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Restore;
-using Quorum.Tests.Snapshots;
+using Quorum.Operations.Restore.Steps;
+using Quorum.Tests.Operations.Restore;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,9 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Quorum.Certificates;
-using Quorum.Cluster.Security;
-using Quorum.Secrets;
-using Quorum.Tests.Smoke;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Certificates;
+using Quorum.Tests.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Declarations;
-using Quorum.Deploy;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Features.Declarations;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
+using Quorum.Hosting.Runner;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,12 +1,11 @@
-using Quorum.Deploy.Guards;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Unfinished;
+using Quorum.Features.History;
+using Quorum.Features.Images.Config;
+using Quorum.Features.Verification;
 using Quorum.Foundation;
-using Quorum.History;
-using Quorum.Images.Config;
-using Quorum.Pipeline;
-using Quorum.Running;
-using Quorum.Running.Unfinished;
-using Quorum.Settings;
-using Quorum.Verification;
+using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Tests.Guards;
 

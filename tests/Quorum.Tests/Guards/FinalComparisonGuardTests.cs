@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
-using Quorum.Moving;
-using Quorum.Tests.Snapshots;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Operations.Moving;
+using Quorum.Tests.Operations.Restore;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,5 +1,5 @@
-using Quorum.Deploy.Guards;
-using Quorum.Settings;
+using Quorum.Base.Input.Settings;
+using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Tests.Guards;
 

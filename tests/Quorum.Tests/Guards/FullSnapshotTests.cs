@@ -1,5 +1,6 @@
-using Quorum.Elasticsearch;
-using Quorum.Snapshots.Choice;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Snapshots.Choice;
 
 namespace Quorum.Tests.Guards;
 

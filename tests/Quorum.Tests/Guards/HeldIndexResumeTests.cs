@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Snapshots.Lifecycles;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Features.Snapshots.Lifecycles;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,5 +1,6 @@
 using Quorum.Rollout;
 using Quorum.Rollout.Cases;
+using Quorum.Rollout.Observing;
 using Quorum.Tests.Rollout;
 
 namespace Quorum.Tests.Guards;

@@ -1,4 +1,4 @@
-using Quorum.Clients.Git;
+using Quorum.Base.Clients.Git;
 
 namespace Quorum.Tests.Guards;
 

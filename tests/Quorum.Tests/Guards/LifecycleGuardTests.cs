@@ -1,9 +1,10 @@
 using System.Text.Json;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Lifecycles;
-using Quorum.Snapshots.Restore;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Snapshots.Lifecycles;
+using Quorum.Features.Snapshots.Unfinished;
+using Quorum.Operations.Restore.Lifecycles;
+using Quorum.Operations.Restore.Steps;
 
 namespace Quorum.Tests.Guards;
 

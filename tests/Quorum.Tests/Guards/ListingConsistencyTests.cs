@@ -1,7 +1,7 @@
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Clients.Aws.Consistency;
+using Quorum.Base.Clients.Aws.Consistency;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,12 +1,10 @@
 using System.Text.Json;
-using Quorum.Deploy.Guards;
-using Quorum.Deploy.Planning;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
+using Quorum.Pipeline.Plan;
+using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,6 +1,6 @@
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
 
 namespace Quorum.Tests.Guards;
 

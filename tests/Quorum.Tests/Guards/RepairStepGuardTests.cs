@@ -1,12 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Snapshots.Lifecycles;
+using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
-using Quorum.Snapshots.Lifecycles;
-using Quorum.Snapshots.Repair;
-using Quorum.Tests.Certificates;
-using Quorum.Tests.Snapshots;
+using Quorum.Operations.Restore.Repair;
+using Quorum.Tests.Features.Certificates;
+using Quorum.Tests.Operations.Restore;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Choice;
-using Quorum.Snapshots.Lifecycles;
-using Quorum.Snapshots.Repair;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Features.Snapshots.Lifecycles;
+using Quorum.Operations.Restore.Repair;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
-using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Running;
-using Quorum.Settings;
-using Quorum.Snapshots.Lifecycles;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Features.Snapshots.Lifecycles;
+using Quorum.Operations.Restore.Lifecycles;
 using Spectre.Console;
 
 namespace Quorum.Tests.Guards;

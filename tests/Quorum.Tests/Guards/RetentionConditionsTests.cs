@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Features.Declarations;
 
 namespace Quorum.Tests.Guards;
 

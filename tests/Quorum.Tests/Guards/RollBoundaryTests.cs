@@ -1,5 +1,6 @@
 using Quorum.Rollout;
 using Quorum.Rollout.Cases;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Rules;
 using Quorum.Tests.Rollout;

@@ -1,11 +1,10 @@
 using Amazon.ECS.Model;
-using Quorum.Cluster.Slots;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
-using Quorum.Provisioning;
-using Quorum.Roll;
-using Quorum.Roll.Back;
-using Quorum.Rollout;
-using Quorum.Secrets;
+using Quorum.Operations.Rollback;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Tests.Guards;
 

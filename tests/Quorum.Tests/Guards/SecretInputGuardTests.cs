@@ -4,10 +4,11 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Net.Http.Client;
+using Quorum.Base.Clients.Docker;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
-using Quorum.Images;
-using Quorum.Rotation;
-using Quorum.Secrets;
+using Quorum.Operations.Rotation;
 
 namespace Quorum.Tests.Guards;
 
@@ -37,7 +38,7 @@ public sealed class SecretInputGuardTests : IDisposable
     [InlineData(RotationStep.Trust, true, false)]
     [InlineData(RotationStep.Trust, false, true)]
     [InlineData(null, true, true)]
-    public void Rotation_KeepsPasswordsOnlyWhenItResumesAfterAClientRestart(RotationStep? step, bool restarted, bool replacesPasswords) =>
+    internal void Rotation_KeepsPasswordsOnlyWhenItResumesAfterAClientRestart(RotationStep? step, bool restarted, bool replacesPasswords) =>
         Assert.Equal(replacesPasswords, RotationGoal.From(new(1, 1, step), ["deploy-a"], restarted).FormerUsers.Count > 0);
 
     [Fact]

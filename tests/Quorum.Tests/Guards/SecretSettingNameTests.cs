@@ -1,5 +1,5 @@
-using Quorum.Images.Config;
-using Quorum.Input.Text;
+using Quorum.Base.Input.Text;
+using Quorum.Features.Images.Config;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,4 +1,4 @@
-using Quorum.Registry;
+using Quorum.Features.Images.Registry;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 using Quorum.Tests.Rollout;
 
 namespace Quorum.Tests.Guards;

@@ -33,7 +33,8 @@ public sealed class SlotStopGuardTests
     [InlineData(RollDirection.Forward, false, true, true, false)]
     [InlineData(RollDirection.Forward, true, false, true, false)]
     [InlineData(RollDirection.Forward, true, true, false, false)]
-    public void FailingSlot_HaltsAtOnceOnlyIfItIsNewAndEcsGaveUp(RollDirection direction, bool isNew, bool isReady, bool gaveUp, bool halts)
+    internal void FailingSlot_HaltsAtOnceOnlyIfItIsNewAndEcsGaveUp(
+        RollDirection direction, bool isNew, bool isReady, bool gaveUp, bool halts)
     {
         var goal = Make.Goal(3, 1, revision: 1);
         var failing = Stable.Ecs.Slots[2] with { Task = null, LiveTasks = 0, FailedTasks = 10, InstanceReady = isReady };

@@ -1,11 +1,12 @@
-using Quorum.Clients.Elasticsearch;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
-using Quorum.Moving;
+using Quorum.Operations.Moving;
+using Quorum.Operations.Restore.Repair;
+using Quorum.Operations.Restore.Steps;
 using Quorum.Rollout;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Choice;
-using Quorum.Snapshots.Repair;
 
 namespace Quorum.Tests.Guards;
 

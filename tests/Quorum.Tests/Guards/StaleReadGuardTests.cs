@@ -1,5 +1,5 @@
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Clients.Aws.Consistency;
+using Quorum.Base.Clients.Aws.Consistency;
 
 namespace Quorum.Tests.Guards;
 

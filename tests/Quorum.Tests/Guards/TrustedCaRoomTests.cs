@@ -1,7 +1,8 @@
-using Quorum.Certificates;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Certificates;
 using Quorum.Foundation;
-using Quorum.Secrets;
-using Quorum.Tests.Certificates;
+using Quorum.Tests.Features.Certificates;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,5 +1,5 @@
 using Quorum.Foundation;
-using Quorum.Hosting;
+using Quorum.Hosting.Runner;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,5 +1,5 @@
+using Quorum.Base.Running.Unfinished;
 using Quorum.Foundation;
-using Quorum.Running.Unfinished;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,7 +1,6 @@
 using System.Net;
-using Quorum.Cluster.Slots;
-using Quorum.Elasticsearch;
-using Quorum.Roll;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster.Slots;
 
 namespace Quorum.Tests.Rollout;
 

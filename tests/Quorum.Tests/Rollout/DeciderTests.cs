@@ -1,5 +1,7 @@
 using CsCheck;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Tests.Rollout;
 

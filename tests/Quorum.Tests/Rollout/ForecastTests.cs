@@ -1,5 +1,8 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Planning;
+using Quorum.Rollout.Reporting;
 
 namespace Quorum.Tests.Rollout;
 
@@ -42,7 +45,7 @@ public sealed class ForecastTests
     [InlineData(
         SlotRoles.Data | SlotRoles.Master,
         "about 12 min: 4 restarts of data nodes × 3 min (a default estimate, nothing is measured yet)")]
-    public void Forecast_OneKindOfSets_TellsThatAlone(SlotRoles roles, string told)
+    internal void Forecast_OneKindOfSets_TellsThatAlone(SlotRoles roles, string told)
     {
         var goal = Make.Goal(3, 2, roles: _ => roles);
         Assert.Equal(told, $"{Of(Make.Calm(goal, record: record => record with { LastPace = Pace(0, 0, 2, 6) }), goal)}");

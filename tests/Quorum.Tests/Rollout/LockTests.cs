@@ -2,10 +2,11 @@ using System.Net;
 using System.Text.Json;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Clients.Local;
-using Quorum.Cluster.Records;
+using Quorum.Base.Clients.Local;
+using Quorum.Base.Cluster.Records;
 using Quorum.Rollout;
-using Quorum.Tests.Clients.Access;
+using Quorum.Rollout.Driving;
+using Quorum.Tests.Base.Clients.Access;
 
 namespace Quorum.Tests.Rollout;
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Tests.Rollout;

@@ -184,7 +184,7 @@ public sealed class PlacementRuleTests
     [InlineData(true, 0, DecisionKind.Halt, "shard-lost")]
     [InlineData(true, 1, DecisionKind.Wait, "green")]
     [InlineData(false, 0, DecisionKind.Wait, "green")]
-    public void Roll_RedWithEverySlotIn_HaltsOnlyForALostShard(
+    internal void Roll_RedWithEverySlotIn_HaltsOnlyForALostShard(
         bool hadData, int fetches, DecisionKind kind, string rule)
     {
         CopyView unassigned = new(ClusterSnapshot.Nowhere, Primary: true, CopyState.Unassigned, InSync: false);

@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Tests.Rollout;
 

@@ -1,4 +1,6 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Tests.Rollout;
 
@@ -93,8 +95,8 @@ public sealed class RefreshTests
             EndReason = new string('y', 400),
         };
         foreach (var slot in goal.InZone(0)) record = record.Replace(slot, "i-0123456789abcdef0", goal.Slots.Length);
-        var text = Quorum.Roll.RollRecordText.Write(goal, record);
-        Assert.InRange(text.Length, 500, Quorum.Roll.RollRecordText.MaxLength);
-        Assert.Equal(record.Replaced, Quorum.Roll.RollRecordText.Read(goal, text)!.Replaced);
+        var text = Quorum.Base.Cluster.Records.RollRecordText.Write(goal, record);
+        Assert.InRange(text.Length, 500, Quorum.Base.Cluster.Records.RollRecordText.MaxLength);
+        Assert.Equal(record.Replaced, Quorum.Base.Cluster.Records.RollRecordText.Read(goal, text)!.Replaced);
     }
 }

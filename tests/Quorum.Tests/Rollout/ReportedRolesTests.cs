@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Tests.Rollout;
 
@@ -14,7 +15,7 @@ public sealed class ReportedRolesTests
     [InlineData(SlotRoles.None, "a node without data that is not master-eligible")]
     [InlineData(SlotRoles.Master, "a node without data that is master-eligible")]
     [InlineData(SlotRoles.All | SlotRoles.VotingOnly, "a data node that is voting-only")]
-    public void Slot_BackWithOtherRoles_HaltsThere(SlotRoles roles, string phrase)
+    internal void Slot_BackWithOtherRoles_HaltsThere(SlotRoles roles, string phrase)
     {
         var decision = Decider.Decide(RejoinedAs(roles), Goal, Make.Quick);
         Assert.Equal((DecisionKind.Halt, B1, "planned-roles"), (decision.Kind, decision.Slots, decision.Why?.Name));

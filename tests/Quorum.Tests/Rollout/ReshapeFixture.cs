@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Tests.Rollout;

@@ -65,6 +65,6 @@ public sealed class ReshapeRollTests
     [InlineData("a1:md>mh a2:w", SlotRoles.Warm)]
     [InlineData("a1:h", SlotRoles.Hot)]
     [InlineData("a1:m", SlotRoles.Warm)]
-    public void Tier_OfAShardThatPrefersWarmToHot_IsTheFirstWithANode(string slots, SlotRoles tier) =>
+    internal void Tier_OfAShardThatPrefersWarmToHot_IsTheFirstWithANode(string slots, SlotRoles tier) =>
         Assert.Equal(tier, new ReshapeFixture(slots).View.Declared.TierOf(new("logs", 0, []) { Tiers = [SlotRoles.Warm, SlotRoles.Hot] }));
 }

@@ -1,5 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Tests.Rollout;
 
@@ -358,7 +360,7 @@ public sealed class RollDriverTests
     [InlineData(RollEnd.Running, RollEnd.Completed)]
     [InlineData(RollEnd.Halted, RollEnd.Completed)]
     [InlineData(RollEnd.RolledBack, RollEnd.RolledBack)]
-    public void Roll_NothingToDoAfterTheChangeWasTakenBack_FinishesTheLastRecord(RollEnd before, RollEnd after)
+    internal void Roll_NothingToDoAfterTheChangeWasTakenBack_FinishesTheLastRecord(RollEnd before, RollEnd after)
     {
         var cluster = new ObedientCluster(Same) { Record = Make.Calm(One).Record.Open(SlotSet.Of(B1)) with { End = before } };
         Assert.True(cluster.Roll(Calm).ChangedNothing);

@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
 using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Tests.Rollout;
 
@@ -130,7 +133,7 @@ public sealed class RollRecordTests
     [InlineData("data_cold,data_frozen", SlotRoles.Cold | SlotRoles.Frozen, RollPhase.Cold)]
     [InlineData("data_frozen", SlotRoles.Frozen, RollPhase.Frozen)]
     [InlineData("ingest,ml", SlotRoles.Other, RollPhase.NeitherDataNorMaster)]
-    public void Roles_ByTheirNames_SayWhenASlotIsRolled(string names, SlotRoles roles, RollPhase phase)
+    internal void Roles_ByTheirNames_SayWhenASlotIsRolled(string names, SlotRoles roles, RollPhase phase)
     {
         var parsed = Roles.Parse(names.Split(',', StringSplitOptions.RemoveEmptyEntries));
         Assert.Equal((roles, phase), (parsed, parsed.Phase()));

@@ -165,7 +165,7 @@ public sealed class RuleTests
     [Theory]
     [InlineData(1, RollDirection.Forward)]
     [InlineData(0, RollDirection.Back)]
-    public void ZeroReplicas_OnceTheRollIsUnderWay_BlocksOnlyItsOwnSlot(int setsDone, RollDirection direction)
+    internal void ZeroReplicas_OnceTheRollIsUnderWay_BlocksOnlyItsOwnSlot(int setsDone, RollDirection direction)
     {
         Passes(AskOf(SlotSet.Of(3)));
         Blocks(AskOf(A2), "zero-replicas");
@@ -226,7 +226,7 @@ public sealed class RuleTests
     [InlineData(SlotRoles.Hot, SlotRoles.Warm, "")]
     [InlineData(SlotRoles.Hot, SlotRoles.Hot, "green")]
     [InlineData(SlotRoles.Data, SlotRoles.Warm, "green")]
-    public void Green_YellowBesideAFreeNewNode_BlocksOnlyWhenThatServesTheShardsTier(SlotRoles others, SlotRoles free, string blocks)
+    internal void Green_YellowBesideAFreeNewNode_BlocksOnlyWhenThatServesTheShardsTier(SlotRoles others, SlotRoles free, string blocks)
     {
         var goal = Make.Goal(3, 2, version: "8.18.0", roles: name => SlotRoles.Master | (name == "es-b2" ? free : others));
 
@@ -280,7 +280,7 @@ public sealed class RuleTests
     [InlineData(RollDirection.Forward, false, true)]
     [InlineData(RollDirection.Forward, true, false)]
     [InlineData(RollDirection.Back, false, false)]
-    public void KeepsShards_CopyFailedOnARestartedSlot_OffersARollbackOnlyOfANewRevision(RollDirection way, bool refreshes, bool offers)
+    internal void KeepsShards_CopyFailedOnARestartedSlot_OffersARollbackOnlyOfANewRevision(RollDirection way, bool refreshes, bool offers)
     {
         var goal = refreshes ? Make.Refresh(3, 2) : Reached;
 
@@ -292,7 +292,7 @@ public sealed class RuleTests
     [Theory]
     [InlineData(RollDirection.Forward, "keeps-shards")]
     [InlineData(RollDirection.Back, "")]
-    public void KeepsShards_CopyFailedWithASlotStillToRestart_DoesNotHaltTheWayBack(RollDirection way, string blocks)
+    internal void KeepsShards_CopyFailedWithASlotStillToRestart_DoesNotHaltTheWayBack(RollDirection way, string blocks)
     {
         var answer = Ask(
             "keeps-shards",
@@ -337,7 +337,7 @@ public sealed class RuleTests
     [InlineData(RollDirection.Forward, false, "planned-roles")]
     [InlineData(RollDirection.Forward, true, "")]
     [InlineData(RollDirection.Back, false, "")]
-    public void PlannedRoles_SlotBackWithOthers_BlocksOnlyWithANewRevision(RollDirection way, bool refreshes, string blocks)
+    internal void PlannedRoles_SlotBackWithOthers_BlocksOnlyWithANewRevision(RollDirection way, bool refreshes, string blocks)
     {
         var answer = Ask(
             "planned-roles",
@@ -397,7 +397,7 @@ public sealed class RuleTests
     [InlineData(AllocationEnable.Primaries, true, true)]
     [InlineData(AllocationEnable.Primaries, false, false)]
     [InlineData(AllocationEnable.None, true, false)]
-    public void Leftovers_AllocationSetting_PassesOnlyAsOurs(AllocationEnable setting, bool isNoted, bool passes) =>
+    internal void Leftovers_AllocationSetting_PassesOnlyAsOurs(AllocationEnable setting, bool isNoted, bool passes) =>
         Assert.Equal(
             passes ? "" : "no-leftovers",
             Ask("no-leftovers", A2, c => c with { Allocation = setting }, record: r => r with { AllocationSet = isNoted }).Name);

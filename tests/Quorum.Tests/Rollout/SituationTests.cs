@@ -1,5 +1,6 @@
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Tests.Rollout;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Bench;
-using Quorum.Tests.Images;
+using Quorum.Tests.Features.Images;
 
 namespace Quorum.Workshop.Tests;
 

@@ -1,4 +1,4 @@
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.Scenarios.Busy;

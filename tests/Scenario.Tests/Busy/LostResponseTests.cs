@@ -1,4 +1,5 @@
-using Quorum.Smoke;
+using Quorum.Operations.Roll.Proof;
+using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Scenarios.Busy;
 

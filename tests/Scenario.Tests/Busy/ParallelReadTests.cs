@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Reflection;
-using Quorum.Pipeline;
-using Quorum.Secrets;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
 
 namespace Quorum.Scenarios.Busy;
 

@@ -1,6 +1,6 @@
-using Quorum.Scenarios.Moving;
-using Quorum.Scenarios.Restore.Lifecycles;
-using Quorum.Scenarios.Snapshots;
+using Quorum.Scenarios.Features.Snapshots;
+using Quorum.Scenarios.Operations.Moving;
+using Quorum.Scenarios.Operations.Restore.Lifecycles;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Busy;

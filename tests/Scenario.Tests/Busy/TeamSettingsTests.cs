@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
 using Quorum.LocalCloud.Containers;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Models.Elasticsearch;
 using Quorum.Scenarios.EndToEnd;
-using Quorum.Scenarios.Restore.Lifecycles;
-using Quorum.Scenarios.Snapshots;
+using Quorum.Scenarios.Features.Snapshots;
+using Quorum.Scenarios.Operations.Restore.Lifecycles;
 
 namespace Quorum.Scenarios.Busy;
 

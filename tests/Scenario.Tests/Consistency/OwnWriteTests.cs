@@ -1,7 +1,6 @@
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Running;
-using Quorum.Secrets;
 
 namespace Quorum.Scenarios.Consistency;
 

@@ -1,7 +1,7 @@
+using Quorum.Base.Cluster.Security;
 using Quorum.LocalCloud.Ssm;
-using Quorum.Rotation;
-using Quorum.Scenarios.Certificates;
-using Quorum.Secrets;
+using Quorum.Operations.Rotation;
+using Quorum.Scenarios.Features.Certificates;
 
 namespace Quorum.Scenarios.Consistency;
 

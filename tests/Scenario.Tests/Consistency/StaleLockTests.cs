@@ -1,7 +1,7 @@
-using Quorum.Cluster;
+using Quorum.Base.Cluster;
+using Quorum.Base.Running;
 using Quorum.Models.Kernel;
-using Quorum.Pipeline;
-using Quorum.Rollout;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Scenarios.Consistency;
 

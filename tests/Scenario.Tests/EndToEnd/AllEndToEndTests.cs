@@ -1,7 +1,5 @@
 using System.Globalization;
 using Quorum.Scenarios.Busy;
-using Quorum.Scenarios.Declarations;
-using Quorum.Scenarios.Deploy;
 using Quorum.Scenarios.EndToEnd.Moving;
 using Quorum.Scenarios.EndToEnd.Outsiders;
 using Quorum.Scenarios.EndToEnd.Parity;
@@ -9,11 +7,13 @@ using Quorum.Scenarios.EndToEnd.Roles;
 using Quorum.Scenarios.EndToEnd.Seeds;
 using Quorum.Scenarios.EndToEnd.Verdicts;
 using Quorum.Scenarios.Failures;
-using Quorum.Scenarios.Logins;
-using Quorum.Scenarios.Restore;
-using Quorum.Scenarios.Roll;
-using Quorum.Scenarios.Snapshots;
-using Quorum.Scenarios.Verification;
+using Quorum.Scenarios.Features.Declarations;
+using Quorum.Scenarios.Features.Logins;
+using Quorum.Scenarios.Features.Snapshots;
+using Quorum.Scenarios.Features.Verification;
+using Quorum.Scenarios.Operations.Restore;
+using Quorum.Scenarios.Operations.Roll;
+using Quorum.Scenarios.Pipeline;
 
 namespace Quorum.Scenarios.EndToEnd;
 

@@ -1,8 +1,8 @@
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Aws;
-using Quorum.Cluster.Records;
-using Quorum.Secrets;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Cluster.Security;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd;

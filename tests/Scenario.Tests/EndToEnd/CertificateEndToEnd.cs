@@ -1,5 +1,5 @@
 using Quorum.Scenarios.Failures;
-using static Quorum.Scenarios.Certificates.ClusterCertificates;
+using static Quorum.Scenarios.Features.Certificates.ClusterCertificates;
 
 namespace Quorum.Scenarios.EndToEnd;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 
 namespace Quorum.Scenarios.EndToEnd;
 

@@ -1,4 +1,4 @@
-using Quorum.Drills;
+using Quorum.Operations.Drills;
 
 namespace Quorum.Scenarios.EndToEnd;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Quorum.Cluster.Slots;
-using Quorum.Rollout;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Rollout.Observing;
 using Quorum.Scenarios.Busy;
 
 namespace Quorum.Scenarios.EndToEnd;

@@ -1,4 +1,4 @@
-using Quorum.Scenarios.Logins;
+using Quorum.Scenarios.Features.Logins;
 
 namespace Quorum.Scenarios.EndToEnd;
 

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Text;
-using Quorum.Aws;
-using Quorum.Images;
-using Quorum.Rollout;
-using Quorum.Smoke;
+using Quorum.Base.Clients.Aws;
+using Quorum.Features.Images.Content;
+using Quorum.Operations.Roll.Proof;
+using Quorum.Rollout.Observing;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd;

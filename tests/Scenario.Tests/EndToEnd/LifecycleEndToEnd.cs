@@ -1,6 +1,6 @@
-using Quorum.Scenarios.Restore.Lifecycles;
-using Quorum.Scenarios.Snapshots;
-using Quorum.Settings;
+using Quorum.Base.Input.Settings;
+using Quorum.Scenarios.Features.Snapshots;
+using Quorum.Scenarios.Operations.Restore.Lifecycles;
 
 namespace Quorum.Scenarios.EndToEnd;
 

@@ -1,5 +1,5 @@
-using Quorum.Scenarios.Declarations;
 using Quorum.Scenarios.Failures;
+using Quorum.Scenarios.Features.Declarations;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd;

@@ -5,7 +5,7 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Quorum.Clients.Local;
+using Quorum.Base.Clients.Local;
 
 namespace Quorum.Scenarios.EndToEnd;
 

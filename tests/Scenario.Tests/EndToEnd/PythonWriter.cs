@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Quorum.Scenarios.Logins;
+using Quorum.Scenarios.Features.Logins;
 
 namespace Quorum.Scenarios.EndToEnd;
 

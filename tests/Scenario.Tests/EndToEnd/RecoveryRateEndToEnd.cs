@@ -1,4 +1,4 @@
-using Quorum.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
 
 namespace Quorum.Scenarios.EndToEnd;
 

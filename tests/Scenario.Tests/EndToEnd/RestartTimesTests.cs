@@ -1,4 +1,5 @@
 using Quorum.Rollout;
+using Quorum.Rollout.Reporting;
 
 namespace Quorum.Scenarios.EndToEnd;
 

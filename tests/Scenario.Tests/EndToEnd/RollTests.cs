@@ -1,7 +1,7 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
+using Quorum.Operations.Roll.Proof;
 using Quorum.Rollout;
-using Quorum.Settings;
-using Quorum.Smoke;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd;

@@ -1,7 +1,7 @@
-using Quorum.Certificates;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Certificates;
 using Quorum.Scenarios.Failures;
-using Quorum.Secrets;
-using static Quorum.Scenarios.Certificates.ClusterCertificates;
+using static Quorum.Scenarios.Features.Certificates.ClusterCertificates;
 
 namespace Quorum.Scenarios.EndToEnd;
 

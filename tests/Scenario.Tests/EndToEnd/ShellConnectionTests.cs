@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using Docker.DotNet;
-using Quorum.Access;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Access;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster.Security;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Containers;
-using Quorum.Secrets;
 
 namespace Quorum.Scenarios.EndToEnd;
 

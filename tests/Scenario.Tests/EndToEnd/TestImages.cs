@@ -2,9 +2,9 @@ using System.Formats.Tar;
 using System.Text;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Local;
 using Quorum.Foundation;
-using Quorum.Local;
-using Quorum.Settings;
 
 namespace Quorum.Scenarios.EndToEnd;
 

@@ -1,5 +1,5 @@
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd;

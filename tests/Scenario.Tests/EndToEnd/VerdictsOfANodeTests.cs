@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Scenarios.EndToEnd.Verdicts;
 
 namespace Quorum.Scenarios.EndToEnd;

@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Quorum.Aws;
-using Quorum.Clients.Aws;
-using Quorum.Elasticsearch;
-using Quorum.Snapshots;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using static Quorum.Scenarios.Failures.LostShardFailures;
 using static Quorum.Scenarios.Failures.WatchedIndex;
 using static Quorum.Testing.GuaranteeViolatedException;

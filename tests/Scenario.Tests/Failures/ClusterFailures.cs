@@ -1,4 +1,4 @@
-using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 using Quorum.Scenarios.Outages;
 using static Quorum.Testing.GuaranteeViolatedException;
 
@@ -94,7 +94,7 @@ internal static class ClusterFailures
         new("zone-lost", "a zone is away for a while", async lab =>
         {
             await lab.CallCloudAsync(HttpMethod.Delete, $"zones/{lab.Settings.Region}c");
-            using var aws = new Aws.AwsClients(lab.Settings, lab.Clock);
+            using var aws = new Quorum.Base.Clients.Aws.AwsClients(lab.Settings, lab.Clock);
             var request = new Amazon.EC2.Model.DescribeInstancesRequest { Filters = [new("tag:quorum:slot", ["es-c1"])] };
             var found = await aws.Ec2.DescribeInstancesAsync(request);
             await aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = [found.Reservations[0].Instances[0].InstanceId] });

@@ -1,4 +1,4 @@
-using Quorum.Scenarios.Snapshots;
+using Quorum.Scenarios.Features.Snapshots;
 
 namespace Quorum.Scenarios.Failures;
 

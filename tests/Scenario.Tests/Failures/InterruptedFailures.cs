@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using Quorum.Certificates;
+using Quorum.Features.Certificates;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Failures;

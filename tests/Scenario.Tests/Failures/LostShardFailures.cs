@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
 using static Quorum.Scenarios.Failures.WatchedIndex;
 using static Quorum.Testing.GuaranteeViolatedException;
 

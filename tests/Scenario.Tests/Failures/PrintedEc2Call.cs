@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.Scenarios.Failures;
 

@@ -1,7 +1,7 @@
-using Quorum.Elasticsearch;
-using Quorum.Pipeline;
-using Quorum.Rollout;
-using Quorum.Secrets;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Rollout.Observing;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Failures;

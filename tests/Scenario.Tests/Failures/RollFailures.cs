@@ -1,4 +1,4 @@
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Failures;

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Features.Status;
 using Quorum.Rollout;
-using Quorum.Smoke;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Scenarios.Failures;
 

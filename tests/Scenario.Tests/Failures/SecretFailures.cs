@@ -1,11 +1,11 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Quorum.Certificates;
-using Quorum.Clients.Access;
-using Quorum.Cluster;
-using Quorum.Kibana;
-using Quorum.Pipeline;
-using Quorum.Secrets;
+using Quorum.Base.Clients.Access;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Running;
+using Quorum.Features.Certificates;
+using Quorum.Features.Kibana;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Failures;
@@ -132,7 +132,8 @@ internal static class SecretFailures
     {
         var cas = (await cluster.LoginAsync(ClusterUse.Smoke, lab.Cancellation))!.CaPem;
         var network = EmbeddedNetwork.Of(lab.Settings)!;
-        using var http = new HttpClient(Access.DirectAccess.Create(network.ConnectAsync, cas, null, Foundation.Redaction.Shared, false));
+        using var http = new HttpClient(
+            Quorum.Base.Clients.Access.DirectAccess.Create(network.ConnectAsync, cas, null, Foundation.Redaction.Shared, false));
         http.DefaultRequestHeaders.Authorization = new("Bearer", token);
         var statuses = new List<HttpStatusCode>();
         foreach (var node in await cluster.NodesAsync(lab.Cancellation))

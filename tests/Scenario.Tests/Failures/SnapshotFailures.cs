@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Kibana;
+using Quorum.Features.Kibana;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Failures;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Quorum.Deploy.Guards;
-using Quorum.Scenarios.Stack;
+using Quorum.Pipeline.Plan.Guards;
+using Quorum.Scenarios.Base.Stack;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Guards;

@@ -1,5 +1,5 @@
-using Quorum.Cluster.Deployments;
-using Quorum.History;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Features.History;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,13 +1,12 @@
 using System.Text.Json;
 using Pulumi.Automation;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Balancer;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack;
-using Quorum.Stack.Balancer;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,6 +1,5 @@
 using System.Reflection;
 using Quorum.Build.Engine;
-using Quorum.Build.Targets;
 using Quorum.Foundation;
 using Serilog;
 using Serilog.Core;

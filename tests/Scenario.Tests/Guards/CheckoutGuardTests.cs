@@ -1,9 +1,8 @@
-using Quorum.Cluster.Deployments;
-using Quorum.Declarations;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Declarations;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
-using Quorum.Input.Settings;
-using Quorum.Settings;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,11 +1,11 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Base.Stack;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
-using Quorum.Pipeline;
-using Quorum.Scenarios.Stack;
-using Quorum.Settings;
-using Quorum.Stack;
+using Quorum.Scenarios.Base.Stack;
 
 namespace Quorum.Scenarios.Guards;
 

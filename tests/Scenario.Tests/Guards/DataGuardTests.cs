@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
-using Quorum.Cluster;
-using Quorum.Cluster.Records;
-using Quorum.Moving;
-using Quorum.Pipeline;
-using Quorum.Scenarios.Stack;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Restore;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Running;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Features.Snapshots.Unfinished;
+using Quorum.Operations.Moving;
+using Quorum.Operations.Restore.Steps;
+using Quorum.Scenarios.Base.Stack;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Guards;

@@ -1,7 +1,7 @@
-using Quorum.Clients.Git;
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Clients.Git;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,8 +1,8 @@
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Snapshots;
 using Quorum.Foundation;
-using Quorum.Secrets;
-using Quorum.Snapshots;
-using Quorum.Snapshots.Restore;
+using Quorum.Operations.Restore.Steps;
 
 namespace Quorum.Scenarios.Guards;
 

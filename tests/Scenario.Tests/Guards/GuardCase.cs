@@ -1,5 +1,5 @@
 using Infra.Tests.Automation;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.Infra;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Scenarios.Failures;

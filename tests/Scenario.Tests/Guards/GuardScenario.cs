@@ -1,9 +1,8 @@
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Pipeline;
-using Quorum.Running;
-using Quorum.Secrets;
-using Quorum.Settings;
 using Spectre.Console;
 
 namespace Quorum.Scenarios.Guards;

@@ -1,16 +1,16 @@
 using Amazon.Runtime;
-using Quorum.Clients.Sharing;
-using Quorum.Cluster;
-using Quorum.Deploy.Guards;
+using Quorum.Base.Clients.Sharing;
+using Quorum.Base.Cluster;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Unfinished;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Engines;
+using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Iam;
-using Quorum.Pipeline;
-using Quorum.Rollout;
-using Quorum.Running.Unfinished;
-using Quorum.Settings;
-using Quorum.Stack;
-using Quorum.Stack.Engines;
-using Quorum.Verification;
+using Quorum.Pipeline.Plan.Guards;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,9 +1,9 @@
-using Quorum.Clients.Aws;
-using Quorum.Cluster;
-using Quorum.Cluster.Slots;
-using Quorum.Pipeline;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Running;
 using Quorum.Rollout;
-using Quorum.Scenarios.Stack;
+using Quorum.Scenarios.Base.Stack;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Guards;

@@ -1,8 +1,8 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Records;
-using Quorum.Pipeline;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 using Quorum.Rollout;
-using Quorum.Settings;
 
 namespace Quorum.Scenarios.Guards;
 

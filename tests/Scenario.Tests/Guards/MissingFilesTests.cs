@@ -1,4 +1,4 @@
-using Quorum.History;
+using Quorum.Features.History;
 
 namespace Quorum.Scenarios.Guards;
 

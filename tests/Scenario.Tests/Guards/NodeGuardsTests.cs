@@ -1,11 +1,10 @@
-using Quorum.Cluster;
-using Quorum.Declarations.Deploying;
-using Quorum.Deploy.Guards;
+using Quorum.Base.Cluster;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.Status;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Settings;
-using Quorum.Smoke;
-using Quorum.Status;
+using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,16 +1,15 @@
 using Amazon.Runtime;
-using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
-using Quorum.Deploy.Guards;
-using Quorum.Destroying;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
 using Quorum.LocalCloud.Iam;
-using Quorum.Pipeline;
-using Quorum.Rotation;
-using Quorum.Running;
-using Quorum.Secrets;
-using Quorum.Settings;
+using Quorum.Operations.Destroying;
+using Quorum.Operations.Rotation;
+using Quorum.Pipeline.Plan.Guards;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Guards;

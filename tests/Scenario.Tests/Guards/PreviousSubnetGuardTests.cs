@@ -1,14 +1,13 @@
 using System.Text.Json;
 using Amazon.EC2;
 using Amazon.EC2.Model;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Balancer;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.Infra.Components;
 using Quorum.Infra.Config;
-using Quorum.Provisioning;
-using Quorum.Stack;
-using Quorum.Stack.Balancer;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,13 +1,12 @@
 using System.Text.Json;
-using Quorum.Clients.Aws;
-using Quorum.Cluster;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster;
+using Quorum.Base.Stack;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Apply;
-using Quorum.Provisioning;
-using Quorum.Scenarios.Stack;
-using Quorum.Stack;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
+using Quorum.Scenarios.Base.Stack;
 
 namespace Quorum.Scenarios.Guards;
 

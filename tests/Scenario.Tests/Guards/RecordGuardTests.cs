@@ -1,12 +1,12 @@
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Clients.Aws.Consistency;
-using Quorum.Clients.Changes;
-using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
-using Quorum.Cluster.Records;
-using Quorum.Declarations.Deploying;
+using Quorum.Base.Clients.Aws.Consistency;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Records;
+using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
 using Quorum.Rollout;
 
 namespace Quorum.Scenarios.Guards;

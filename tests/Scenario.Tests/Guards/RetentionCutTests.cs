@@ -1,4 +1,4 @@
-using Quorum.Scenarios.Restore.Lifecycles;
+using Quorum.Scenarios.Operations.Restore.Lifecycles;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,8 +1,8 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Slots;
-using Quorum.Roll.Back;
-using Quorum.Roll.Points;
-using Quorum.Rollout;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments.Points;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Operations.Rollback;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Scenarios.Guards;
 

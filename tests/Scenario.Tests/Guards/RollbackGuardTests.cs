@@ -1,11 +1,10 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Running;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
-using Quorum.Hosting;
-using Quorum.Pipeline;
-using Quorum.Roll.Back;
-using Quorum.Running;
+using Quorum.Hosting.Runner;
+using Quorum.Operations.Rollback;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,12 +1,11 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
-using Quorum.Cluster.Slots;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Deployments.Points;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
-using Quorum.Roll;
-using Quorum.Roll.Back;
-using Quorum.Roll.Points;
-using Quorum.Rollout;
+using Quorum.Operations.Rollback;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Scenarios.Guards;
 

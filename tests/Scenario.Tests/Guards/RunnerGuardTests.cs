@@ -1,20 +1,20 @@
-using Quorum.Clients.Sharing;
-using Quorum.Cluster;
-using Quorum.Cluster.Records;
-using Quorum.Deploy;
-using Quorum.Deploy.Guards;
-using Quorum.Deploy.Planning;
+using Quorum.Base.Clients.Sharing;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Records;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Unfinished;
+using Quorum.Base.Stack.Engines;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
-using Quorum.Hosting;
+using Quorum.Hosting.Runner;
 using Quorum.Infra;
-using Quorum.Roll.Back;
-using Quorum.Rollout;
-using Quorum.Running;
-using Quorum.Running.Unfinished;
+using Quorum.Operations.Restore.Lifecycles;
+using Quorum.Operations.Rollback;
+using Quorum.Pipeline.Plan;
+using Quorum.Pipeline.Plan.Guards;
+using Quorum.Pipeline.RollService;
+using Quorum.Rollout.Driving;
 using Quorum.Scenarios.Histories;
-using Quorum.Snapshots.Lifecycles;
-using Quorum.Stack.Engines;
 
 namespace Quorum.Scenarios.Guards;
 

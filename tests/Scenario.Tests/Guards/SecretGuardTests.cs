@@ -1,11 +1,12 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
-using Quorum.Cluster.Security;
-using Quorum.Deploy.Guards;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Certificates;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
-using Quorum.Roll.Back;
-using Quorum.Rotation;
-using Quorum.Secrets;
+using Quorum.Operations.Rollback;
+using Quorum.Operations.Rotation;
+using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Scenarios.Guards;
 

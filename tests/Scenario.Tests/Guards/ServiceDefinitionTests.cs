@@ -1,9 +1,9 @@
-using Quorum.Cluster;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Features.Secrets;
 using Quorum.Models.Ecs;
-using Quorum.Pipeline;
-using Quorum.Roll;
-using Quorum.Rotation;
-using Quorum.Secrets;
+using Quorum.Operations.Rotation;
 
 namespace Quorum.Scenarios.Guards;
 

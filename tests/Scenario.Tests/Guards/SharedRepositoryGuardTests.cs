@@ -1,7 +1,7 @@
-using Quorum.Deploy.Guards;
+using Quorum.Base.Running;
+using Quorum.Features.Images.Registry;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Registry;
+using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Scenarios.Guards;
 

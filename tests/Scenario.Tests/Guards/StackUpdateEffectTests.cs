@@ -1,12 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Resources;
-using Quorum.Pipeline;
-using Quorum.Roll;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
+using Quorum.Operations.Roll;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Guards;

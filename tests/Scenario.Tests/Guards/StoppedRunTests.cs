@@ -1,10 +1,10 @@
-using Quorum.Clients.Changes;
-using Quorum.Cluster;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Cluster;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Unfinished;
 using Quorum.Foundation;
-using Quorum.Hosting;
-using Quorum.Reports;
-using Quorum.Running;
-using Quorum.Running.Unfinished;
+using Quorum.Hosting.Reports;
+using Quorum.Hosting.Runner;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -54,7 +54,7 @@ public sealed class StoredConsentTests : LabScenario
 
     private async Task<int> VolumeCountAsync()
     {
-        using var aws = new Aws.AwsClients(Lab.Settings, Lab.Clock);
+        using var aws = new Quorum.Base.Clients.Aws.AwsClients(Lab.Settings, Lab.Clock);
         var response = await aws.Ec2.DescribeVolumesAsync(new(), Lab.Cancellation);
         return response.Volumes?.Count ?? 0;
     }

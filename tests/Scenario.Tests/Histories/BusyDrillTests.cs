@@ -1,8 +1,5 @@
-using Quorum.Cluster;
-using Quorum.Hosting;
-using Quorum.Pipeline;
-using Quorum.Restore;
-using Quorum.Rollout;
+using Quorum.Base.Cluster;
+using Quorum.Base.Running;
 
 namespace Quorum.Scenarios.Histories;
 

@@ -1,4 +1,4 @@
-using Quorum.Clients.Changes;
+using Quorum.Base.Clients.Changes;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Models.Kernel;
 

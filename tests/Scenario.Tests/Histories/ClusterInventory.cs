@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Declarations;
-using Quorum.Provisioning;
-using Quorum.Stack.Graph;
+using Quorum.Base.Stack.Graph;
+using Quorum.Features.Declarations;
 
 namespace Quorum.Scenarios.Histories;
 

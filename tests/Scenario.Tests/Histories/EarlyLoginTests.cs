@@ -1,4 +1,4 @@
-using Quorum.Scenarios.Logins;
+using Quorum.Scenarios.Features.Logins;
 using Quorum.Scenarios.Outages;
 
 namespace Quorum.Scenarios.Histories;

@@ -1,12 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Quorum.Declarations;
-using Quorum.Images;
-using Quorum.Infra;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack.Pinning;
+using Quorum.Features.Declarations;
+using Quorum.Features.Images.Pinning;
 using Quorum.Infra.Config;
-using Quorum.Input.Settings;
-using Quorum.Provisioning.Pinning;
-using Quorum.Settings;
 
 namespace Quorum.Scenarios.Histories;
 

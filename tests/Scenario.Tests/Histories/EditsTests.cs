@@ -1,5 +1,5 @@
-using Quorum.Declarations.Deploying;
-using Quorum.Images;
+using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.Images;
 
 namespace Quorum.Scenarios.Histories;
 

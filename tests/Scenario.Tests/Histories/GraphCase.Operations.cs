@@ -1,8 +1,8 @@
-using Quorum.Certificates;
+using Quorum.Base.Stack.Graph;
+using Quorum.Features.Certificates;
 using Quorum.Foundation;
 using Quorum.Scenarios.Failures;
 using Quorum.Scenarios.Outages;
-using Quorum.Stack.Graph;
 
 using static Quorum.Testing.GuaranteeViolatedException;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Clients.Git;
+using Quorum.Base.Clients.Git;
 using Quorum.Models.Kernel;
 using static Quorum.Testing.GuaranteeViolatedException;
 

@@ -1,6 +1,6 @@
-using Quorum.Cluster;
-using Quorum.Pipeline;
-using Quorum.Reporting;
+using Quorum.Base.Cluster;
+using Quorum.Base.Running;
+using Quorum.Hosting.Reports;
 
 namespace Quorum.Scenarios.Histories;
 

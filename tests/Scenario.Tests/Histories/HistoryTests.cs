@@ -1,8 +1,8 @@
-using Quorum.Clients.Changes;
-using Quorum.Cluster.Deployments;
-using Quorum.History;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Running;
+using Quorum.Features.History;
 using Quorum.LocalCloud.Ssm;
-using Quorum.Pipeline;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Histories;

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using Quorum.Clients.Changes;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ssm;
-using Quorum.Stack.Graph;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Histories;

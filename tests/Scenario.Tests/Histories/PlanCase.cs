@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Iam;
-using Quorum.Scenarios.Deploy;
-using Quorum.Stack.Graph;
+using Quorum.Scenarios.Pipeline;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Histories;

@@ -2,10 +2,10 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Deploy.Planning;
-using Quorum.Images;
-using Quorum.Pipeline;
-using Quorum.Provisioning.Plan;
+using Quorum.Base.Running;
+using Quorum.Base.Stack.Costs;
+using Quorum.Features.Images.Pinning;
+using Quorum.Pipeline.Plan;
 
 namespace Quorum.Scenarios.Histories;
 

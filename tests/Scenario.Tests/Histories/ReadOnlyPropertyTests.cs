@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Quorum.Clients.Git;
-using Quorum.Cluster;
+using Quorum.Base.Clients.Git;
+using Quorum.Base.Cluster;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Histories;

@@ -1,10 +1,10 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
-using Quorum.Deploy.Guards;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Running;
+using Quorum.Features.History;
 using Quorum.Foundation;
-using Quorum.History;
-using Quorum.Pipeline;
-using Quorum.Scenarios.Kibana;
+using Quorum.Pipeline.Plan.Guards;
+using Quorum.Scenarios.Features.Kibana;
 
 namespace Quorum.Scenarios.Histories;
 

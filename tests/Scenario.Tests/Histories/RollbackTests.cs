@@ -1,7 +1,7 @@
-using Quorum.Infra;
+using Quorum.Base.Cluster.Deployments.Points;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Infra.Config;
 using Quorum.LocalCloud.Ssm;
-using Quorum.Roll;
-using Quorum.Roll.Points;
 
 namespace Quorum.Scenarios.Histories;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Clients.Changes;
-using Quorum.Clients.Git;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Clients.Git;
 using Quorum.Infra;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Testing.Machine;

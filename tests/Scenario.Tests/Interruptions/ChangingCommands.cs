@@ -1,5 +1,5 @@
 using System.Reflection;
-using Quorum.Running;
+using Quorum.Base.Running;
 
 namespace Quorum.Scenarios.Interruptions;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using Quorum.Base.Cluster.Slots;
 using Quorum.Foundation;
-using Quorum.Roll;
 using Quorum.Scenarios.Failures;
 using Quorum.Scenarios.Interruptions.Ends;
 using Quorum.Testing.Machine;

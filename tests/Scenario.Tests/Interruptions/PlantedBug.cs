@@ -1,6 +1,5 @@
-using Quorum.Aws;
-using Quorum.Clients.Aws;
-using Quorum.Running.Unfinished;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Running.Unfinished;
 
 namespace Quorum.Scenarios.Interruptions;
 

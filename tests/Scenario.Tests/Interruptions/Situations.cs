@@ -1,8 +1,8 @@
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 using Quorum.Foundation;
-using Quorum.Scenarios.Logins.Shippers;
-using Quorum.Scenarios.Moving;
-using Quorum.Scenarios.Restore;
+using Quorum.Scenarios.Features.Logins.Shippers;
+using Quorum.Scenarios.Operations.Moving;
+using Quorum.Scenarios.Operations.Restore;
 
 namespace Quorum.Scenarios.Interruptions;
 
@@ -25,7 +25,7 @@ internal static class Situations
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
         new("rotate-secrets", "RotateSecrets"),
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
-        new("leave-spot", "Deploy") { SetUp = Quorum.Scenarios.Stack.SpotTests.MoveToSpotAsync },
+        new("leave-spot", "Deploy") { SetUp = Quorum.Scenarios.Base.Stack.SpotTests.MoveToSpotAsync },
         new("restart", "Restart"),
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
         new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), OtherCommands = ["Deploy"] },

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
+using Quorum.Base.Running;
 using Quorum.Models.Kernel;
-using Quorum.Pipeline;
-using Quorum.Scenarios.Clients;
+using Quorum.Scenarios.Base.Clients;
+using Quorum.Scenarios.Base.Stack;
 using Quorum.Scenarios.Failures;
-using Quorum.Scenarios.Stack;
 
 namespace Quorum.Scenarios.Outages;
 

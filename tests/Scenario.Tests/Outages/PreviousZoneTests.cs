@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Quorum.Kibana;
+using Quorum.Features.Kibana;
 using Quorum.LocalCloud.Apply;
-using Quorum.Scenarios.Stack.Company;
+using Quorum.Scenarios.Base.Stack.Company;
 
 namespace Quorum.Scenarios.Outages;
 

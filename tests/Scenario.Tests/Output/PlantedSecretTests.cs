@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Base.Stack.Costs;
 using Quorum.Foundation;
-using Quorum.Provisioning.Plan;
-using Quorum.Reporting;
+using Quorum.Hosting.Reports;
 
 namespace Quorum.Scenarios.Output;
 

@@ -41,7 +41,7 @@ public sealed class PrivateRequestTests : LabScenario
 
         Assert.False(run.Succeeded);
         Assert.Matches("(?s)Nothing was sent.*30 days.*session-manager-plugin.*→ .*--session-plugin none", run.Output);
-        using var aws = new Aws.AwsClients(Lab.Settings, Lab.Clock);
+        using var aws = new Quorum.Base.Clients.Aws.AwsClients(Lab.Settings, Lab.Clock);
         Assert.Empty((await aws.Ssm.ListCommandsAsync(new ListCommandsRequest(), Lab.Cancellation)).Commands ?? []);
     }
 

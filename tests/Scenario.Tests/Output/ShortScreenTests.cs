@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Reporting;
+using Quorum.Hosting.Reports;
 
 namespace Quorum.Scenarios.Output;
 

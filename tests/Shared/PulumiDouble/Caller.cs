@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.PulumiDouble;
 

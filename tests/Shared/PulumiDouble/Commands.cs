@@ -2,13 +2,12 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Infra.Tests;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Stack.Engines;
+using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 using Quorum.Infra;
-using Quorum.Provisioning;
-using Quorum.Settings;
-using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
 
 namespace Quorum.PulumiDouble;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using Quorum.Aws;
-using Quorum.Clients.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.PulumiDouble;
 

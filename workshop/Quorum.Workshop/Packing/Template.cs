@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Updates;
+using Quorum.Features.Updates;
 
 namespace Quorum.Workshop.Packing;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using Quorum.Updates;
+using Quorum.Features.Updates;
 
 namespace Quorum.Workshop.Packing;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Quorum.Drills;
 using Quorum.Foundation;
-using Quorum.Smoke;
+using Quorum.Operations.Drills;
+using Quorum.Operations.Roll.Proof;
 
 namespace Quorum.Workshop.Testing;
 

@@ -2,7 +2,7 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 
 /// <summary>The authenticated user who sent a request.</summary>
 /// <param name="Rights">The definitions of the user's roles. Roles that do not exist are left out.</param>
-public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyList<StoredRole> Rights)
+internal sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyList<StoredRole> Rights)
 {
     /// <summary>The API key that the caller authenticated with, or null for any other authentication method.</summary>
     internal StoredApiKey? Key { get; init; }

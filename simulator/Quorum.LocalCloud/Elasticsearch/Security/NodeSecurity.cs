@@ -8,7 +8,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
 /// <summary>One node's certificate, the CAs it trusts and its bootstrap password, as the image's entrypoint hands them over.</summary>
-public sealed class NodeSecurity
+internal sealed class NodeSecurity
 {
     /// <summary>Where the entrypoint writes the files; what <c>_ssl/certificates</c> names.</summary>
     public const string Folder = "/usr/share/elasticsearch/config/quorum";
@@ -132,7 +132,7 @@ public sealed class NodeSecurity
 }
 
 /// <summary>Security of the nodes that have it, by node; the model knows of trust only.</summary>
-public sealed class NodeSecurities
+internal sealed class NodeSecurities
 {
     private readonly ConcurrentDictionary<ElasticsearchNode, NodeSecurity> _all = new();
 

@@ -1,5 +1,5 @@
 using System.IO.Enumeration;
-using Quorum.Declarations.Known;
+using Quorum.Features.Declarations.Known;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
@@ -7,7 +7,7 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 /// Maps named privileges to the actions that they grant, for the modelled APIs only. The privileges are listed in Elasticsearch's order,
 /// from narrowest to broadest.
 /// </summary>
-public static class Privileges
+internal static class Privileges
 {
     /// <summary>The additional action that a write must be authorized for if its document has a field that is not mapped yet.</summary>
     public const string AddFields = "indices:admin/mapping/auto_put";

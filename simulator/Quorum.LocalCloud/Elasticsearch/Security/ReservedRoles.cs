@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorum.Declarations.Known;
+using Quorum.Features.Declarations.Known;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 

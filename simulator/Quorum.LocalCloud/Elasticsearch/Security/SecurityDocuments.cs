@@ -7,7 +7,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
 /// <summary>A stored user of the native realm. Only a hash of the password is stored.</summary>
-public sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> Roles, bool Enabled)
+internal sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> Roles, bool Enabled)
 {
     private const int SaltBytes = 16, HashBytes = 32;
 
@@ -32,9 +32,9 @@ public sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> 
         Rfc2898DeriveBytes.Pbkdf2(password, salt, Pbkdf2Iterations, HashAlgorithmName.SHA256, HashBytes);
 }
 
-public sealed record StoredIndexRights(IReadOnlyList<string> Names, IReadOnlyList<string> Privileges, bool AllowRestrictedIndices);
+internal sealed record StoredIndexRights(IReadOnlyList<string> Names, IReadOnlyList<string> Privileges, bool AllowRestrictedIndices);
 
-public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<StoredIndexRights> Indices)
+internal sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<StoredIndexRights> Indices)
 {
     public JsonNode? Metadata { get; init; }
 
@@ -54,7 +54,7 @@ public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<Sto
 }
 
 /// <summary>The users and roles. The simulator stores them in the cluster state, so that every node can read them.</summary>
-public static class SecurityDocuments
+internal static class SecurityDocuments
 {
     public const string Elastic = "elastic", SuperuserRole = "superuser";
 

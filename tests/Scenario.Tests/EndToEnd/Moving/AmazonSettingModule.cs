@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Quorum.Scenarios.Moving;
+using Quorum.Scenarios.Operations.Moving;
 
 namespace Quorum.Scenarios.EndToEnd.Moving;
 

@@ -1,5 +1,5 @@
 using Quorum.Scenarios.EndToEnd.Seeds;
-using Quorum.Scenarios.Moving;
+using Quorum.Scenarios.Operations.Moving;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Moving;

@@ -1,7 +1,7 @@
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Quorum.Scenarios.EndToEnd.Seeds;
-using Quorum.Scenarios.Moving;
+using Quorum.Scenarios.Operations.Moving;
 
 namespace Quorum.Scenarios.EndToEnd.Moving;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Quorum.Scenarios.Logins;
+using Quorum.Scenarios.Features.Logins;
 
 namespace Quorum.Scenarios.EndToEnd.Outsiders;
 

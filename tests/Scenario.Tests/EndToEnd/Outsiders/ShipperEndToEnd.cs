@@ -2,9 +2,9 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Access;
-using Quorum.Scenarios.Logins;
-using Quorum.Scenarios.Logins.Shippers;
+using Quorum.Base.Clients.Access;
+using Quorum.Scenarios.Features.Logins;
+using Quorum.Scenarios.Features.Logins.Shippers;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Outsiders;

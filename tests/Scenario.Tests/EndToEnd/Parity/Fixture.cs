@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Logins;
-using Quorum.Secrets;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Logins;
 
 namespace Quorum.Scenarios.EndToEnd.Parity;
 

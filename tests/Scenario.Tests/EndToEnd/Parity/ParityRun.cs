@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Secrets;
+using Quorum.Features.Logins;
 
 namespace Quorum.Scenarios.EndToEnd.Parity;
 

@@ -1,11 +1,10 @@
 using System.Net.Http.Json;
-using Quorum.Access;
-using Quorum.Aws;
-using Quorum.Clients.Access;
-using Quorum.Cluster;
+using Quorum.Base.Clients.Access;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Secrets;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Parity;

@@ -1,4 +1,4 @@
-using Quorum.Secrets;
+using Quorum.Base.Cluster.Security;
 
 namespace Quorum.Scenarios.EndToEnd.Roles;
 

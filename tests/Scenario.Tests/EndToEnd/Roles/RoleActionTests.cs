@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Logins;
-using Quorum.Secrets;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Logins;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Roles;

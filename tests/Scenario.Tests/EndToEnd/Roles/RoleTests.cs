@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Quorum.Logins;
-using Quorum.Secrets;
+using Quorum.Base.Cluster.Security;
+using Quorum.Features.Logins;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Roles;

@@ -1,13 +1,14 @@
 extern alias stages;
 
 using System.Text.Json.Nodes;
-using Quorum.Declarations;
-using Quorum.Declarations.Simulation;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Simulation;
 using Quorum.Foundation;
 using Quorum.Rollout;
-using stages::Quorum.Images.Config;
-using stages::Quorum.Input.Values;
+using stages::Quorum.Features.Images.Config;
+using stages::Quorum.Base.Input.Values;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Verdicts;

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Quorum.Declarations;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Declarations;
+using Quorum.Features.Logins;
 using Quorum.Rollout;
-using Quorum.Secrets;
 
 namespace Quorum.Scenarios.EndToEnd.Verdicts;
 

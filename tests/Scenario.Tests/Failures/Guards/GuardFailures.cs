@@ -1,5 +1,5 @@
 using Quorum.Foundation;
-using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Failures.Guards;

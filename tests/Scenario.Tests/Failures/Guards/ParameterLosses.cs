@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
-using Quorum.Aws;
-using Quorum.Cluster;
-using Quorum.Elasticsearch;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Secrets;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Failures.Guards;

@@ -1,7 +1,7 @@
 using Amazon.ECS.Model;
 using Amazon.Runtime;
+using Quorum.Base.Running;
 using Quorum.Foundation;
-using Quorum.Pipeline;
 using static Quorum.Testing.GuaranteeViolatedException;
 using Task = System.Threading.Tasks.Task;
 

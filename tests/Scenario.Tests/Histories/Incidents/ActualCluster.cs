@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.Scenarios.Histories.Incidents;
 

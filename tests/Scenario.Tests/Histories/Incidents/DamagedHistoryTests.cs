@@ -1,8 +1,8 @@
-using Quorum.Clients.Changes;
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Running;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Ssm;
-using Quorum.Pipeline;
 
 namespace Quorum.Scenarios.Histories.Incidents;
 

@@ -1,4 +1,4 @@
-using Quorum.Stack.Graph;
+using Quorum.Base.Stack.Graph;
 
 namespace Quorum.Scenarios.Histories.Incidents;
 

@@ -1,4 +1,4 @@
-using Quorum.Aws;
+using Quorum.Base.Clients.Aws;
 
 namespace Quorum.Scenarios.Histories.Incidents;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using Quorum.Base.Cluster.Deployments.Points;
 using Quorum.Models.Kernel;
-using Quorum.Roll.Points;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.Histories.Incidents;

@@ -1,6 +1,6 @@
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Running;
 using Quorum.Models.Kernel;
-using Quorum.Running;
 
 namespace Quorum.Scenarios.Histories.Incidents;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Quorum.Aws;
-using Quorum.Roll;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Slots;
 
 namespace Quorum.Scenarios.Histories.Incidents;
 

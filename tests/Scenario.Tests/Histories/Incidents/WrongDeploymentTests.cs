@@ -1,4 +1,4 @@
-using Quorum.Roll.Points;
+using Quorum.Base.Cluster.Deployments.Points;
 
 namespace Quorum.Scenarios.Histories.Incidents;
 

@@ -1,13 +1,13 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.ECS;
-using Quorum.Aws;
-using Quorum.Cluster.Deployments;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Running;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Ssm;
-using Quorum.Pipeline;
-using Quorum.Roll;
 
 namespace Quorum.Scenarios.Interruptions.Ends;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Quorum.Clients.Aws;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Security;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Resources;
-using Quorum.Secrets;
 
 namespace Quorum.Scenarios.Interruptions.Ends;
 

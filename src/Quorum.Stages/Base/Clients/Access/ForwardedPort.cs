@@ -1,0 +1,69 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Quorum.Base.Clients.Access;
+
+/// <summary>A port on 127.0.0.1 that stays open even when the tunnels behind it are reopened. TLS passes through unchanged.</summary>
+internal sealed class ForwardedPort : IDisposable
+{
+    private readonly TcpListener _listener;
+    private readonly Func<CancellationToken, ValueTask<Stream>> _connect;
+    private readonly Action<string> _reportFailure;
+
+    /// <param name="report">Called with the reason when a connection fails, because the client only sees the connection close.</param>
+    /// <exception cref="Foundation.StageException">The port is taken.</exception>
+    public ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> report)
+    {
+        _listener = new(IPAddress.Loopback, port);
+        _connect = connect;
+        _reportFailure = report;
+
+        try
+        {
+            _listener.Start();
+        }
+        catch (SocketException e)
+        {
+            throw LocalProxy.Taken(port, e);
+        }
+    }
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            while (true)
+            {
+                var client = await _listener.AcceptTcpClientAsync(cancellation);
+                _ = ForwardAsync(client, cancellation);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // Cancellation is the normal way to stop listening.
+        }
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    private async Task ForwardAsync(TcpClient accepted, CancellationToken cancellation)
+    {
+        using var client = accepted;
+        try
+        {
+            client.NoDelay = true;
+            var clientStream = client.GetStream();
+            await using var serverStream = await _connect(cancellation);
+
+            var sending = clientStream.CopyToAsync(serverStream, cancellation);
+            var receiving = serverStream.CopyToAsync(clientStream, cancellation);
+            var firstToEnd = await Task.WhenAny(sending, receiving);
+            await firstToEnd;
+        }
+        catch (Exception e) when (e is IOException or HttpRequestException)
+        {
+            // Socket errors are not reported, because connections are often closed with a TCP reset.
+            if (e.InnerException is not SocketException) _reportFailure($"A connection failed: {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Base.Clients.Aws;
+
+/// <summary>Secrets in SSM. Every secret that is read or written is first registered for redaction.</summary>
+/// <param name="keyId">KMS key of SecureStrings; null for the account's own <c>alias/aws/ssm</c>.</param>
+internal sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction redaction, string? keyId = null)
+{
+    private const int MaxByPath = 10;
+
+    /// <summary>Null when there is no such parameter.</summary>
+    public Task<string?> ReadAsync(string name, CancellationToken cancellation) =>
+        Sorted(
+            $"ssm:GetParameter {name}",
+            async () =>
+    {
+        try
+        {
+            var answer = await ssm.GetParameterAsync(new GetParameterRequest { Name = name, WithDecryption = true }, cancellation);
+            if (answer.Parameter.Type == ParameterType.SecureString) redaction.Add(answer.Parameter.Value);
+            return answer.Parameter.Value;
+        }
+        catch (Exception missing) when (missing is ParameterNotFoundException or ParameterVersionNotFoundException)
+        {
+            return null;
+        }
+    }, cancellation);
+
+    /// <summary>Names below a path, at any depth.</summary>
+    public async Task<IReadOnlySet<string>> NamesAsync(string path, CancellationToken cancellation) =>
+        (await VersionsAsync(path, cancellation)).Keys.ToHashSet(StringComparer.Ordinal);
+
+    /// <summary>The same with a number that each change of the value raises. Does not decrypt the values.</summary>
+    public async Task<IReadOnlyDictionary<string, long>> VersionsAsync(string path, CancellationToken cancellation) =>
+        (await ListAsync(path, cancellation)).ToDictionary(each => each.Key, each => each.Value.Version, StringComparer.Ordinal);
+
+    /// <summary>The same with the time at which that version was stored.</summary>
+    internal Task<Dictionary<string, (long Version, DateTime? Stored)>> ListAsync(string path, CancellationToken cancellation) =>
+        Sorted(
+            $"ssm:GetParametersByPath {path}",
+            async () =>
+    {
+        var versions = new Dictionary<string, (long Version, DateTime? Stored)>(StringComparer.Ordinal);
+        string? next = null;
+        do
+        {
+            var request = new GetParametersByPathRequest
+            {
+                Path = path,
+                Recursive = true,
+                WithDecryption = false,
+                MaxResults = MaxByPath,
+                NextToken = next,
+            };
+            var page = await ssm.GetParametersByPathAsync(request, cancellation);
+            foreach (var parameter in page.Parameters ?? [])
+                versions[parameter.Name] = (parameter.Version ?? 0, parameter.LastModifiedDate);
+            next = page.NextToken;
+        }
+        while (next is { Length: > 0 });
+        return versions;
+    }, cancellation);
+
+    /// <returns>False when it already exists and must not be overwritten.</returns>
+    public Task<bool> WriteSecretAsync(string name, string value, bool overwrite, CancellationToken cancellation)
+    {
+        redaction.Add(value);
+        return PutAsync(
+            new PutParameterRequest
+            {
+                Name = name,
+                Value = value,
+                Type = ParameterType.SecureString,
+                KeyId = keyId,
+                Overwrite = overwrite,
+            },
+            cancellation);
+    }
+
+    public Task<bool> WriteAsync(string name, string value, bool overwrite, CancellationToken cancellation) =>
+        PutAsync(new PutParameterRequest { Name = name, Value = value, Type = ParameterType.String, Overwrite = overwrite }, cancellation);
+
+    /// <summary>Deletes the parameter if it exists.</summary>
+    public Task DeleteAsync(string name, CancellationToken cancellation) =>
+        Sorted($"ssm:DeleteParameter {name}", () => ssm.DeleteIfPresentAsync(name, cancellation), cancellation);
+
+    private Task<bool> PutAsync(PutParameterRequest request, CancellationToken cancellation) =>
+        Sorted(
+            $"ssm:PutParameter {request.Name}",
+            async () =>
+    {
+        // Standard parameters (4 KB) are free. Only a large bundle of CAs does not fit.
+        request.Tier = ParameterTier.IntelligentTiering;
+        try
+        {
+            await ssm.PutParameterAsync(request, cancellation);
+            return true;
+        }
+        catch (ParameterAlreadyExistsException) when (request.Overwrite != true)
+        {
+            return false;
+        }
+    }, cancellation);
+
+    private static async Task<T> Sorted<T>(string what, Func<Task<T>> call, CancellationToken cancellation)
+    {
+        try
+        {
+            return await AwsFailures.Classify(what, call, cancellation);
+        }
+        catch (Exception e) when (e.IsPortFailure)
+        {
+            throw new StageException(
+                $"Quorum could not read or write the cluster's secrets in SSM Parameter Store: {e.Message}",
+                AwsFailures.WayOut(e, "ssm:GetParameter, ssm:PutParameter, kms:Decrypt"),
+                e);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Base.Clients.Elasticsearch.Client;
+
+// This part explains why a shard copy is unassigned.
+internal sealed partial class ElasticsearchClient
+{
+    /// <summary>The deciders that refuse some nodes in a healthy cluster too. The last is the least likely to be the cause.</summary>
+    private static readonly string[] RoutinelyRefusingDeciders = ["filter", "awareness", "same_shard", "data_tier"];
+
+    internal async Task<CopyDiagnosis> DiagnoseAsync(ShardCopy copy, CancellationToken cancellation)
+    {
+        var explanation = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
+        var canAllocate = $"{explanation["can_allocate"]}";
+        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
+
+        // The node that comes closest to taking the copy shows the cause.
+        var bestNodeRefusals = nodes.Select(RefusalsOf).Where(refusals => refusals is not []).MinBy(refusals => refusals.Max(Rank));
+        var reasons = canAllocate == "no" && bestNodeRefusals is not null
+            ? bestNodeRefusals.OrderByDescending(Rank).Select(refusal => refusal["explanation"])
+            : [explanation["allocate_explanation"] ?? "it is being assigned"];
+        var why = string.Join("; ", reasons.Select(reason => $"{reason}".Split('\n')[0]));
+
+        var tierNodes = nodes.Where(node => !Refuses(node, "data_tier")).ToList();
+        return new(
+            IsLost: canAllocate == "no_valid_shard_copy",
+            why,
+            HasExhaustedRetries: nodes.Any(node => Refuses(node, "max_retry")),
+            MaxCopies: tierNodes.Count > 0 && tierNodes.TrueForAll(node => Refuses(node, "same_shard")) ? tierNodes.Count : null);
+
+        static int Rank(JsonNode refusal) => Array.IndexOf(RoutinelyRefusingDeciders, $"{refusal["decider"]}");
+
+        static bool Refuses(JsonNode? node, string decider) => RefusalsOf(node).Exists(each => $"{each["decider"]}" == decider);
+
+        static List<JsonNode> RefusalsOf(JsonNode? node) =>
+            [.. (node?["deciders"] as JsonArray ?? []).OfType<JsonNode>().Where(each => $"{each["decision"]}" == "NO")];
+    }
+
+    /// <returns>The names of the nodes that would take the shard's unassigned replica if fewer recoveries were running.</returns>
+    internal async Task<string[]> NodesThrottlingReplicaAsync(string index, int shard, CancellationToken cancellation)
+    {
+        var explanation = await ExplainAsync(index, shard, primary: false, cancellation);
+        if ($"{explanation["current_state"]}" != "unassigned") return [];
+
+        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
+        return [.. nodes.Where(node => $"{node!["node_decision"]}" == "throttled").Select(node => $"{node!["node_name"]}")];
+    }
+}

@@ -1,7 +1,0 @@
-using System.Text.Json.Serialization;
-
-namespace Quorum.Drills;
-
-[JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(DrillResult))]
-internal sealed partial class DrillJson : JsonSerializerContext;

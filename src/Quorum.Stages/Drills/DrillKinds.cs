@@ -1,9 +1,0 @@
-namespace Quorum.Drills;
-
-public static class DrillKinds
-{
-    public static readonly IReadOnlyList<string> Names =
-        [.. Enum.GetNames<DrillKind>().Select(name => name.ToLowerInvariant())];
-
-    public static string Name(this DrillKind kind) => Names[(int)kind];
-}

@@ -1,0 +1,98 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Base.Input.Values;
+using Quorum.Foundation;
+
+namespace Quorum.Features.Declarations.Checks;
+
+/// <summary>Checks a snapshot policy as Elasticsearch does. <see cref="DefinitionValidator"/> checks its schedule.</summary>
+internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck fields, Version version)
+{
+    public const string Fields = "name:text! schedule:text! repository:text! config{} retention{} " + UnhealthyAfterField;
+
+    private const string UnhealthyAfterField = "unhealthy_if_no_snapshot_within";
+    private const string ForbiddenInNames = " \"*,/<>?\\|#";
+
+    /// <summary>Elasticsearch adds the policy's name to the metadata, and allows 1024 bytes in all.</summary>
+    private const int MaxMetadataBytes = 1024;
+
+    public void Check(JsonNode policy)
+    {
+        var problem = NameProblem($"{policy["name"]}");
+        if (problem is not null) file.Refuse(policy["name"], problem.What, problem.Remedy);
+
+        if (policy["retention"] is { } retention) CheckRetention(retention);
+        if (policy["config"]?["metadata"] is { } metadata) CheckMetadata(metadata);
+
+        // Elasticsearch ignores this field before version 9.
+        if (policy[UnhealthyAfterField] is { } unhealthyAfter && version.Major >= 9)
+            CheckUnhealthyAfter(unhealthyAfter, $"{policy["schedule"]}");
+    }
+
+    private static Problem? NameProblem(string name)
+    {
+        Remedy example = "write a name such as <nightly-{now/d}>";
+        var hasBrackets = name.StartsWith('<') && name.EndsWith('>');
+        var resolved = hasBrackets ? DateMath().Replace(name[1..^1], SampleDate) : name;
+
+        if (hasBrackets && resolved.AsSpan().ContainsAny('{', '}') && !name.Contains('\\'))
+            return new($"the name {name} has date math that Elasticsearch cannot parse", example);
+        if (!hasBrackets && name.Contains("{now/", StringComparison.Ordinal))
+            return new($"the name {name} has date math, but is not enclosed in < and >", $"write <{name.Trim('<', '>')}>");
+
+        // A backslash only escapes a brace, and is not part of the snapshot's name.
+        if (hasBrackets) resolved = resolved.Replace("\\", "", StringComparison.Ordinal);
+
+        var forbidden = resolved.FirstOrDefault(ForbiddenInNames.Contains);
+        if (forbidden != default) return new($"a snapshot's name cannot contain '{forbidden}'", example);
+        if (resolved.Any(char.IsUpper)) return new($"the name {name} would put upper-case letters in a snapshot's name", example);
+        return name.StartsWith('_') ? new("a snapshot's name cannot begin with _", example) : null;
+    }
+
+    /// <summary>
+    /// Returns sample text to replace the date math in a snapshot name, so that the name's characters can be validated. For example, the
+    /// format MMM gives "Jan", whose capital letter is not allowed.
+    /// </summary>
+    private static string SampleDate(Match date)
+    {
+        var format = date.Groups["format"].Value.Split('|')[0];
+        var hasTextFields = format.Contains("MMM", StringComparison.Ordinal) || format.AsSpan().ContainsAny("EaT");
+        return hasTextFields ? "Jan" : format.ToLowerInvariant();
+    }
+
+    private void CheckRetention(JsonNode retention)
+    {
+        if (!fields.Check(retention, "retention", "expire_after:time min_count:count max_count:count")) return;
+
+        var min = retention["min_count"];
+        var max = retention["max_count"];
+
+        // Elasticsearch truncates decimals.
+        if (Math.Truncate(EsValue.Number($"{min}") ?? 0) > EsValue.Number($"{max}"))
+            file.Refuse(min, $"min_count {min} is above max_count {max}", "lower min_count, or raise max_count");
+    }
+
+    private void CheckMetadata(JsonNode metadata)
+    {
+        if (metadata is not JsonObject map)
+            file.Refuse(metadata, "metadata is not an object", "write { … }");
+        else if (map.ContainsKey("policy"))
+            file.Refuse(map, "metadata.policy is reserved for Elasticsearch", "delete it");
+        else if (Encoding.UTF8.GetByteCount(map.ToJsonString()) > MaxMetadataBytes)
+            file.Refuse(map, $"metadata has more than {MaxMetadataBytes} bytes", "shorten it");
+    }
+
+    private void CheckUnhealthyAfter(JsonNode unhealthyAfter, string schedule)
+    {
+        var problem = FieldType.FindByName("time").ProblemWith(UnhealthyAfterField, unhealthyAfter);
+        var interval = new Cron(schedule).ShortestInterval;
+        if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < interval?.TotalMilliseconds)
+            problem = new($"{UnhealthyAfterField} is shorter than the time between two snapshots", $"increase {UnhealthyAfterField}");
+
+        if (problem is not null) file.Refuse(unhealthyAfter, problem.What, problem.Remedy);
+    }
+
+    [GeneratedRegex(@"(?<!\\)\{(now|[0-9][^{}|]*\|\|)(([+-][0-9]*|/)[yMwdhHms])*(\{(?<format>[^{}]+)\})?\}")]
+    private static partial Regex DateMath();
+}

@@ -1,0 +1,84 @@
+using Quorum.Foundation;
+
+namespace Quorum.Features.Declarations.Deploying;
+
+/// <summary>Finds what has changed in <c>cluster/</c> since an earlier plan, using the hashes and values saved with that plan.</summary>
+internal static class DeclarationsHistory
+{
+    public static Dictionary<string, string> HashesOf(IReadOnlyList<Definition> declared) =>
+        declared.ToDictionary(definition => $"{definition.Id}", definition => definition.Hash);
+
+    public static Dictionary<string, string> ValuesOf(IReadOnlyList<Definition> declared)
+    {
+        var values =
+            from definition in declared
+            let flat = FlatDefinition.Of(definition)
+            from path in flat.Values.Keys
+            select ($"{definition.Id}: {path}", flat.DisplayValue(path)!);
+        return values.ToDictionary();
+    }
+
+    /// <summary>Returns plan lines that describe how the declared definitions differ from those recorded by an earlier plan.</summary>
+    public static IEnumerable<string> Changes(
+        IReadOnlyList<Definition> declared,
+        Dictionary<string, string> earlierHashes,
+        Dictionary<string, string>? earlierValues)
+    {
+        var hashes = HashesOf(declared);
+        foreach (var (id, _) in hashes.Except(earlierHashes))
+        {
+            var existed = earlierHashes.ContainsKey(id);
+            yield return existed ? $"update {id}" : $"create {id}";
+            if (!existed || earlierValues is null) continue;
+
+            var after = FlatDefinition.Of(declared.First(definition => $"{definition.Id}" == id));
+            var before = after with { Values = FillMaskedValues(ValuesByPath(id, earlierValues), after) };
+            foreach (var difference in JsonTree.Differences(before, after)) yield return $"    {difference}";
+        }
+
+        foreach (var id in earlierHashes.Keys.Except(hashes.Keys))
+        {
+            var isUser = id.StartsWith($"{Kind.User.Noun} ", StringComparison.Ordinal);
+            yield return isUser ? $"disable {id}" : $"remove {id}, unless it is in use";
+        }
+    }
+
+    /// <summary>Returns a line for each retention period that is shorter than in the earlier plan.</summary>
+    public static IEnumerable<string> RetentionCuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
+    {
+        return
+            from definition in declared
+            let after = FlatDefinition.Of(definition)
+            let before = FillMaskedValues(ValuesByPath($"{definition.Id}", earlierValues), after)
+            from cut in Retention.DescribeReductions(definition.Id, before.Count == 0 ? null : before, after.Values)
+            select cut;
+    }
+
+    /// <summary>
+    /// Gives each masked value its present content, because nothing shows that it differs. A changed secret still changes the hash of its
+    /// definition.
+    /// </summary>
+    private static Dictionary<string, string> FillMaskedValues(Dictionary<string, string> earlier, FlatDefinition current)
+    {
+        return earlier.ToDictionary(pair => pair.Key, pair => MayBeTheSame(pair.Key, pair.Value) ? current.Values[pair.Key] : pair.Value);
+
+        bool MayBeTheSame(string path, string value)
+        {
+            var wasMasked = value == InputProblem.Secret || value.Contains(Redaction.Mark, StringComparison.Ordinal);
+
+            // Earlier releases also masked the placeholders and switches under a secret's name.
+            return wasMasked
+                && current.DisplayValue(path) is { } displayValue
+                && (displayValue == InputProblem.Secret || SecretPatterns.IsHarmless(displayValue));
+        }
+    }
+
+    /// <summary>Returns the values of one definition, keyed by JSON path.</summary>
+    private static Dictionary<string, string> ValuesByPath(string id, Dictionary<string, string> values)
+    {
+        var prefix = $"{id}: ";
+        return values
+            .Where(value => value.Key.StartsWith(prefix, StringComparison.Ordinal))
+            .ToDictionary(value => value.Key[prefix.Length..], value => value.Value);
+    }
+}

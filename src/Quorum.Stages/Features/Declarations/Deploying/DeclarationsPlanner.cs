@@ -1,0 +1,151 @@
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Declarations.Fit;
+using Quorum.Features.Declarations.Simulation;
+using Quorum.Features.Images;
+using Quorum.Features.Images.Config;
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Features.Declarations.Deploying;
+
+/// <summary>Writes the part of a plan that shows what applying <c>cluster/</c> would change.</summary>
+internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
+{
+    private const string NoClusterReason = "there is no cluster to compare with, so every definition in cluster/ is listed";
+
+    /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
+    /// <exception cref="StageException">A file is refused.</exception>
+    public async Task<DeclaredPlan> PlanAsync(
+        ProvisionedCluster? cluster, bool isNewCluster, bool keepsImage, CancellationToken cancellation)
+    {
+        if (cluster is null) return PlanWithoutCluster(NoClusterReason, isNewCluster);
+
+        var (content, readError) = await TryReadAsync(cluster, cancellation);
+        if (readError is not null) return PlanWithoutCluster(readError, isNewCluster && readError == NoClusterReason);
+        if (content is null) return DeclaredPlan.Empty;
+
+        var couldProbeLogins = await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
+        List<string> notCompared = couldProbeLogins
+            ? []
+            : ["not compared: the users' passwords, because this run cannot read them from SSM or the cluster did not respond"];
+        if (content.CannotReadSynonyms)
+            notCompared.Add(
+                "not compared: the synonym sets in Elasticsearch may differ from those in cluster/. "
+                + "Quorum's Elasticsearch user cannot read them until the next Deploy updates its role");
+
+        var changeSet = ValidatedChanges(content);
+        var (refusals, whySkipped) = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
+        if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
+
+        var simulationWarnings = await EvaluateRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
+        return new([.. changeSet.Lines()], [.. Warnings(content), .. simulationWarnings], changeSet.ChangesCluster)
+        {
+            SkippedChecks = notCompared,
+            UnfixedDifferences = [.. changeSet.Changes.Where(change => !change.ChangesCluster)],
+        };
+    }
+
+    /// <summary>
+    /// Checks the files without contacting a cluster. Assumes the Basic licence, unless the node settings request a trial licence.
+    /// </summary>
+    /// <exception cref="StageException">A file is refused.</exception>
+    public IEnumerable<Problem> WarningsWithoutCluster(bool isNewCluster)
+    {
+        var nodeSettings = DeclarationsReader.NodeSettings(settings);
+        var licence = nodeSettings.GetValueOrDefault("xpack.license.self_generated.type");
+        var asksForTrial = string.Equals(licence, "trial", StringComparison.OrdinalIgnoreCase);
+        return Warnings(new ClusterContent { WasRead = isNewCluster, HasBasicLicence = !asksForTrial, NodeSettings = nodeSettings });
+    }
+
+    private async Task<(ClusterContent? Content, string? ReadError)> TryReadAsync(
+        ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            if (!await cluster.HasFormedAsync(cancellation)) return (null, NoClusterReason);
+
+            var nodes = await cluster.NodesAsync(cancellation);
+            if (nodes is []) return (null, "no slot has an instance");
+
+            var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
+            return (content, null);
+        }
+        catch (Exception failure) when (failure.IsClusterFailure)
+        {
+            return (null, failure.Message);
+        }
+    }
+
+    private DeclaredPlan PlanWithoutCluster(string why, bool isNewCluster)
+    {
+        if (declared.Count == 0) return DeclaredPlan.Empty;
+
+        var steps = declared.Select(definition => $"apply {definition.Id.DisplayName}");
+        return new([.. steps], [.. WarningsWithoutCluster(isNewCluster)], HasChanges: true) { SkippedChecks = [$"not compared: {why}"] };
+    }
+
+    /// <summary>
+    /// Returns the changes that applying <c>cluster/</c> would make. If a file is invalid, the remaining checks still run, so that one
+    /// exception lists all errors.
+    /// </summary>
+    private ChangeSet ValidatedChanges(ClusterContent content)
+    {
+        try
+        {
+            return ChangeSet.Between(content, declared, ProfileNames.Of(settings));
+        }
+        catch (StageException refused)
+        {
+            throw ClusterFolder.ValidationError([refused.Message, .. FindIncompatibilities(content)[true]]);
+        }
+    }
+
+    private IEnumerable<Problem> Warnings(ClusterContent content)
+    {
+        var validator = new DefinitionValidator(content, declared);
+        var problems = FindIncompatibilities(content);
+
+        List<string> refusals = [.. validator.Refusals, .. problems[true]];
+        if (refusals.Count > 0) throw ClusterFolder.ValidationError(refusals);
+
+        List<string> warnings = [.. ClusterFolder.Warnings(settings), .. validator.Warnings, .. problems[false]];
+        return warnings.Select(warning => Problem.Warning(warning));
+    }
+
+    /// <returns>A lookup in which the key true has the errors and the key false has the warnings.</returns>
+    private ILookup<bool, string> FindIncompatibilities(ClusterContent content)
+    {
+        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
+        var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).NodeImage);
+        var planned = new PlannedCluster(settings.Infra.Slots, version, image);
+        return new CompatibilityCheck(planned, content, declared).FindIncompatibilities()
+            .ToLookup(problem => problem.IsRefused, problem => $"{problem}");
+    }
+
+    /// <summary>
+    /// Decides whether Elasticsearch's errors about files in <c>cluster/</c> fail the plan. Returns them as warnings if the deployment may
+    /// resolve them all, for example by installing a missing plugin. Otherwise throws.
+    /// </summary>
+    private async Task<IEnumerable<Problem>> EvaluateRefusalsAsync(
+        List<RefusedDefinition> refusals,
+        ProvisionedCluster cluster,
+        ClusterContent content,
+        bool keepsImage,
+        CancellationToken cancellation)
+    {
+        if (refusals.Count == 0) return [];
+
+        var changed = declared.Where(definition => !content.IsAppliedUnchanged(definition));
+        var forecast = await DeploymentForecast.OfAsync(cluster.Context, keepsImage, changed, cancellation);
+        var unfixableRefusals = refusals.FindAll(refusal => !forecast.MayFix(refusal));
+        if (unfixableRefusals.Count > 0) throw ClusterFolder.ValidationError(unfixableRefusals.ConvertAll(refusal => refusal.Message));
+
+        return refusals.Select(
+            refusal => Problem.Warning(
+                "the running nodes reject a file, but may accept it with this deployment's new image or settings. "
+                    + $"If they still reject it after the roll, Deploy fails: {refusal.Message}"));
+    }
+}

@@ -1,0 +1,22 @@
+using Quorum.Foundation;
+
+namespace Quorum.Features.Declarations.Deploying;
+
+/// <summary>What applying <c>cluster/</c> would do.</summary>
+internal sealed record DeclaredPlan(IReadOnlyList<string> Lines, IReadOnlyList<Problem> Warnings, bool HasChanges)
+{
+    public static DeclaredPlan Empty { get; } = new([], [], HasChanges: false);
+
+    /// <summary>One line for each comparison or validation that could not run.</summary>
+    public IReadOnlyList<string> SkippedChecks { get; init; } = [];
+
+    /// <summary>The differences that Deploy would leave and warn of, such as a disabled user. They are among the lines.</summary>
+    public IReadOnlyList<Change> UnfixedDifferences { get; init; } = [];
+
+    public string Text => string.Concat(Lines.Concat(SkippedAndWarnings).Select(line => $"{line}\n"));
+
+    /// <summary>The lines to print even if nothing changes: the warnings, and what could not be compared.</summary>
+    public IEnumerable<string> Notes => UnfixedDifferences.Select(change => $"warning: {change}").Concat(SkippedAndWarnings);
+
+    private IEnumerable<string> SkippedAndWarnings => SkippedChecks.Concat(Warnings.Select(warning => $"warning: {warning}"));
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Features.Declarations.Fit;
+
+/// <summary>One index setting, and the definition that sets it.</summary>
+/// <param name="Value">The value, with list items joined by commas. An empty string unsets an earlier value.</param>
+internal sealed record SourcedSetting(string Name, string Value, Definition Source)
+{
+    public override string ToString() => $"{Name}={Value}";
+}
+
+/// <summary>The settings that a new index gets from a template and its components. Later values override earlier values.</summary>
+internal sealed class NewIndex
+{
+    private const string Index = "index.";
+
+    private readonly Dictionary<string, SourcedSetting> _settings;
+
+    private NewIndex(IReadOnlyList<Definition> parts, IEnumerable<SourcedSetting> settings)
+    {
+        Parts = parts;
+        _settings = settings.GroupBy(setting => setting.Name).ToDictionary(same => same.Key, same => same.Last());
+    }
+
+    /// <summary>The component templates in their order, and then the template itself.</summary>
+    public IReadOnlyList<Definition> Parts { get; }
+
+    public Definition Template => Parts[^1];
+
+    public IEnumerable<SourcedSetting> Settings => _settings.Values.Where(setting => setting.Value.Length > 0);
+
+    public int Shards => Number("index.number_of_shards") ?? 1;
+
+    /// <summary>The minimum number of copies per shard, including the primary, that the index needs to be green.</summary>
+    public int Copies
+    {
+        get
+        {
+            var minReplicas = this["index.auto_expand_replicas"]?.Value.Split('-')[0];
+            return 1 + (ToNumber(minReplicas) ?? Number("index.number_of_replicas") ?? 1);
+        }
+    }
+
+    public bool IsInDataStream => Template.Body["data_stream"] is not null;
+
+    public SourcedSetting? this[string name] =>
+        _settings.GetValueOrDefault(name) is { Value.Length: > 0 } setting ? setting : null;
+
+    /// <param name="template">An index template or a component template. Any other definition gives an index with default settings.</param>
+    public static NewIndex Of(Definition template, IReadOnlyDictionary<Id, Definition> definitions)
+    {
+        var components = JsonTree.Texts(template.Body["composed_of"])
+            .Select(name => definitions.GetValueOrDefault(new(Kind.Component, name)))
+            .OfType<Definition>();
+
+        List<Definition> parts = [.. components, template];
+        return new(parts, parts.SelectMany(SettingsOf));
+    }
+
+    public static IEnumerable<SourcedSetting> SettingsOf(Definition template) =>
+        from leaf in JsonTree.Leaves(template.Body["template"]?["settings"])
+        where leaf.Value is not JsonObject && leaf.Path.Length > 0
+        let name = leaf.Path.StartsWith(Index, StringComparison.Ordinal) ? leaf.Path : Index + leaf.Path
+        select new SourcedSetting(name, string.Join(',', JsonTree.Texts(leaf.Value)), template);
+
+    public static int? ToNumber(string? text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    public NewIndex With(IEnumerable<SourcedSetting> overrides) => new(Parts, _settings.Values.Concat(overrides));
+
+    public int? Number(string name) => ToNumber(this[name]?.Value);
+}

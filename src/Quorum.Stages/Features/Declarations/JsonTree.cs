@@ -1,0 +1,97 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Features.Declarations;
+
+internal static class JsonTree
+{
+    private const int HashCharacters = 16;
+
+    // Elasticsearch adds these values to a definition that lacks them.
+    private static readonly (string PathSuffix, string Value)[] Defaults =
+    [
+        ("min_age", "0ms"), ("delete_searchable_snapshot", "true"), ("allow_restricted_indices", "false"),
+        ("data_stream.hidden", "false"), ("allow_custom_routing", "false"), ("metadata", "{}"),
+    ];
+
+    /// <summary>Returns the values with their dotted paths. A list of plain values counts as one value.</summary>
+    public static IEnumerable<(string Path, JsonNode? Value)> Leaves(JsonNode? node, string path = "") => node switch
+    {
+        JsonObject map when map.Count > 0 || path.Length == 0 =>
+            map.SelectMany(pair => Leaves(pair.Value, path.Length == 0 ? pair.Key : $"{path}.{pair.Key}")),
+        JsonArray list when list.Any(item => item is JsonObject) =>
+            list.SelectMany((item, index) => Leaves(item, $"{path}[{index}]")),
+        _ => [(path, node)],
+    };
+
+    /// <summary>Returns a list's items as text. As in Elasticsearch, a single value counts as a list of one.</summary>
+    public static IEnumerable<string> Texts(JsonNode? node) => node switch
+    {
+        null => [],
+        JsonArray list => list.Select(item => $"{item}"),
+        _ => [$"{node}"],
+    };
+
+    /// <summary>Returns a hash that ignores the order of fields, because the order differs between nodes.</summary>
+    public static string Hash(JsonNode node)
+    {
+        var json = Sorted(node)!.ToJsonString();
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(json));
+        return Convert.ToHexStringLower(hash)[..HashCharacters];
+    }
+
+    /// <summary>Describes the differences, for display only. The result is not used to decide what to apply.</summary>
+    public static IEnumerable<string> Differences(FlatDefinition before, FlatDefinition after)
+    {
+        foreach (var path in after.Values.Keys.Union(before.Values.Keys))
+        {
+            var old = before.Values.GetValueOrDefault(path);
+            var next = after.Values.GetValueOrDefault(path);
+            if ((old ?? "") == (next ?? "")) continue;
+
+            var isDefault = next is null && IsDefault(path, old);
+            var isFilledIn = next == "{}" && HasValuesBelow(path, before.Values);
+            if (isDefault || isFilledIn) continue;
+
+            var label = path.Length == 0 ? "" : $"{path}: ";
+            yield return $"{label}{before.DisplayValue(path) ?? "(none)"} → {after.DisplayValue(path) ?? "(none)"}".ReplaceLineEndings(" ");
+        }
+    }
+
+    /// <summary>Describes the values that gain or lose quotes. Settings are left out: Elasticsearch stores them all as strings.</summary>
+    public static IEnumerable<string> QuotingDifferences(Definition before, Definition after)
+    {
+        var shown = FlatDefinition.Of(after);
+        return
+            from old in Leaves(before.Body)
+            join next in Leaves(after.Body) on old.Path equals next.Path
+            where old.Path != "" && !old.Path.Contains("settings.", StringComparison.Ordinal)
+            where old.Value is JsonValue && next.Value is JsonValue && IsQuoted(old.Value) != IsQuoted(next.Value)
+            let value = shown.DisplayValue(old.Path)
+            select IsQuoted(next.Value) ? $"{old.Path}: {value} → \"{value}\"" : $"{old.Path}: \"{value}\" → {value}";
+
+        static bool IsQuoted(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String;
+    }
+
+    private static bool IsDefault(string path, string? value) =>
+        Defaults.Any(each => each.Value == value && path.EndsWith(each.PathSuffix, StringComparison.Ordinal));
+
+    private static bool HasValuesBelow(string path, Dictionary<string, string> values) =>
+        values.Keys.Any(inner => inner.StartsWith($"{path}.", StringComparison.Ordinal));
+
+    /// <summary>Returns the values as strings, keyed by path. Secrets are not masked.</summary>
+    public static Dictionary<string, string> Flatten(JsonNode node) => Leaves(node)
+        .GroupBy(leaf => leaf.Path.Replace("template.settings.index.", "template.settings."))
+        .ToDictionary(leaves => leaves.Key, leaves => string.Join(", ", Texts(leaves.Last().Value)));
+
+    private static JsonNode? Sorted(JsonNode? node) => node switch
+    {
+        JsonObject map => new JsonObject(map
+            .OrderBy(pair => pair.Key, StringComparer.Ordinal)
+            .Select(pair => KeyValuePair.Create(pair.Key, Sorted(pair.Value)))),
+        JsonArray list => new JsonArray([.. list.Select(Sorted)]),
+        _ => node?.DeepClone(),
+    };
+}

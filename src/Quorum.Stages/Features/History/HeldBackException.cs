@@ -1,0 +1,17 @@
+using Quorum.Foundation;
+
+namespace Quorum.Features.History;
+
+/// <summary>
+/// Thrown when a deployment is refused because it would undo a hotfix or a rollback. A CI job that gets this exception still updates logins
+/// and renews expiring certificates, because these cannot wait until the team resolves the conflict.
+/// </summary>
+internal sealed class HeldBackException(string message, Remedy remedy) : StageException(message, remedy)
+{
+    /// <summary>True if the cause is instead that files of the checkout cannot be read. The job then changes no login.</summary>
+    public bool IsCheckoutIncomplete { get; init; }
+
+    /// <summary>Searches an exception and its inner exceptions for a <c>HeldBackException</c>. Returns null if there is none.</summary>
+    public static HeldBackException? FindIn(Exception? failure) =>
+        failure is null ? null : failure as HeldBackException ?? FindIn(failure.InnerException);
+}

@@ -1,0 +1,234 @@
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Git;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Running;
+using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Deploying;
+using Quorum.Foundation;
+
+namespace Quorum.Features.History;
+
+/// <summary>
+/// Prevents an outdated checkout from accidentally undoing deployed work, such as a colleague's hotfix, and any checkout from shortening
+/// the retention of existing data. The user can override this guard, but only for the changes that were listed at the start of the run.
+/// </summary>
+/// <param name="confirm">The value of <c>--confirm</c>. The user overrides the guard by passing the cluster's name.</param>
+internal sealed class RemovalGuard(StageContext context, string? confirm)
+{
+    /// <summary>The opening words of the notice that a deployment reverts commits: "goes back from the deployed commit …".</summary>
+    public const string RevertNoticePrefix = "goes back";
+
+    /// <summary>The command that an error message tells the user to run again.</summary>
+    public Advice RerunCommand { get; init; } = Advice.Rerun;
+
+    /// <summary>Whether the run is only a preview. A pull request is previewed as if it were already merged into the main branch.</summary>
+    public bool IsPreview { get; init; }
+
+    /// <summary>Whether the run skips <c>ProvisionInfra</c>, and therefore reverts nothing in the stack.</summary>
+    public bool SkipsTheStack { get; init; }
+
+    /// <summary>What <see cref="ReadRetentionBaselineAsync"/> returned before a restore, or null outside a restore.</summary>
+    public string? RetentionBaseline { get; init; }
+
+    private string Root => context.Settings.Root;
+
+    private string DeclarationsHash => ClusterDeclarations.HashOf(context.Desired.Declared);
+
+    private bool DeclaresRetentions => context.Desired.Declared.Any(RetentionCuts.MayHaveRetention);
+
+    private ClusterUse LoginUse => IsPreview ? ClusterUse.Smoke : ClusterUse.Deploy;
+
+    private MainBranch Main => MainBranch.Of(context.Settings);
+
+    private bool IsMainWorkflow => Main.IsJobOnMain || (IsPreview && Main.IsPullRequestToMain);
+
+    /// <summary>Decides whether the changes returned by <see cref="ReadChangesAsync"/> are allowed.</summary>
+    public RemovalPolicy Policy => new(context.Settings, confirm, RerunCommand);
+
+    public async Task<List<ForeignChanges>> ReadChangesAsync(CancellationToken cancellation, bool onlyTheStack = false)
+    {
+        ReviewCheckout(onlyTheStack ? SourceFolders.StackFolders : SourceFolders.All(context.Settings));
+        using var reader = await ReaderAsync(cancellation);
+        var stack = await reader.FindInStackAsync(cancellation);
+        if (onlyTheStack) return stack;
+
+        return [.. stack, .. reader.FindInImages(), .. await reader.FindInDefinitionsAsync(cluster: null, cancellation)];
+    }
+
+    /// <summary>Finds the retention cuts. If the cluster does not respond, <c>cluster/</c> is checked after the roll.</summary>
+    public async Task<List<Removal>> ReadRetentionCutsAsync(CancellationToken cancellation, bool onlyTheStack = false)
+    {
+        if (IsPreview && await context.IsLocalCloudDownAsync(cancellation)) return [];
+        if (await context.Store.ReadBootstrappedAsync(cancellation) is null) return [];
+
+        // A cluster has snapshots from its first deployment on, so they need not be listed.
+        var stack = SkipsTheStack ? null : await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
+        var stackRemovals = stack is null ? [] : Removals.FindInStack(stack.Graph, context.Settings.Infra);
+        var cuts = stackRemovals.FindAll(removal => removal is { IsRetentionCut: true, SparesData: false });
+        if (onlyTheStack) return cuts;
+
+        var ofNodes = RetentionCuts.InNodeSettings(context.Settings);
+        if (ofNodes is [] && !DeclaresRetentions) return cuts;
+
+        try
+        {
+            var cluster = await context.FindClusterAsync(cancellation);
+            if (await cluster.WhyUnreachableAsync(LoginUse, cancellation) is not null) return cuts;
+
+            return [.. cuts, .. await ReadDeclaredCutsAsync(cluster, ofNodes, cancellation)];
+        }
+        catch (Exception failure) when (failure.IsClusterFailure)
+        {
+            return cuts;
+        }
+    }
+
+    /// <summary>Notes which retentions of <c>cluster/</c> are in effect, before a restore replaces the cluster's definitions.</summary>
+    /// <returns>A value for <see cref="RetentionBaseline"/>, or null if the folder is refused or declares no retention.</returns>
+    public async Task<string?> ReadRetentionBaselineAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        if (Problem.OfRefused(() => _ = context.Desired.Declared) is not null || !DeclaresRetentions) return null;
+
+        return await new RetentionCuts(client, context.Desired.Declared, context.Clock.Now, cancellation).BaselineAsync();
+    }
+
+    /// <summary>
+    /// Runs the final check for removals just before <c>cluster/</c> is applied. If the check passes, this checkout's definitions are
+    /// recorded as deployed.
+    /// </summary>
+    /// <exception cref="HeldBackException">A retention cut is not confirmed, or the folder is incomplete.</exception>
+    /// <exception cref="StageException">A removal is not confirmed, or the removals cannot be determined.</exception>
+    public async Task RequireForDefinitionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        await RequireRemovalsConfirmedAsync(cluster, cancellation);
+        if (DeclaresRetentions) await RequireCutsConfirmedAsync(cluster, cancellation);
+        await context.Journal.BeginDefinitionsAsync(DeclarationsHash, context.Desired.Definitions, cancellation);
+    }
+
+    /// <summary>
+    /// Throws if applying <c>cluster/</c> would undo someone else's deployed changes. Otherwise, records this checkout as the source of the
+    /// cluster's logins. Call this just before adding and removing logins.
+    /// </summary>
+    public async Task RequireForLoginsAsync(ProvisionedCluster cluster, IReadOnlyList<Difference> changes, CancellationToken cancellation)
+    {
+        await RequireRemovalsConfirmedAsync(cluster, cancellation);
+        await context.Journal.BeginLoginsAsync(DeclarationsHash, changes, keepsEarlier: false, cancellation);
+    }
+
+    /// <summary>
+    /// Adds and removes logins while deployments are blocked, because revoking a user's access cannot wait. Skips any change that would
+    /// only undo someone else's deployment.
+    /// </summary>
+    /// <param name="filter">Selects the changes to make, or null for all.</param>
+    public async Task<IReadOnlyList<Change>> ApplyIntendedLoginsAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation, Func<Change, bool>? filter = null)
+    {
+        using var reader = await ReaderAsync(cancellation);
+        var foreign = await reader.FindInDefinitionsAsync(cluster, cancellation);
+        if (foreign.Exists(part => part.IsClusterUnreadable))
+            throw new StageException(
+                "No login was removed or added, because Elasticsearch could not be queried for its users. "
+                    + "Normally, a CI job updates logins even if its deployment is refused.",
+                Advice.Status);
+
+        var deployer = new DeclarationsDeployer(context, context.Desired.Declared);
+        return await deployer.ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, IsSelected);
+
+        bool IsSelected(Change change) => filter?.Invoke(change) != false && reader.IsIntended(change, foreign);
+
+        Task RecordAsync(IReadOnlyList<Difference> changes) =>
+            context.Journal.BeginLoginsAsync(DeclarationsHash, changes, reader.LacksEarlierLogins, cancellation);
+    }
+
+    private void ReviewCheckout(params string[] folders)
+    {
+        var review = CheckoutReview.Of(context);
+        review.RequireComplete(folders);
+        review.CompareWithCommit();
+    }
+
+    private async Task RequireRemovalsConfirmedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        ReviewCheckout(SourceFolders.Definitions);
+        using var reader = await ReaderAsync(cancellation);
+        if (Policy.RefusalBeforeApply(await reader.FindInDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal)
+            throw refusal;
+    }
+
+    private async Task RequireCutsConfirmedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var reading = ReadDeclaredCutsAsync(cluster, ofNodes: [], cancellation);
+        var cuts = await StepFailedException.WrapFailureAsync("cluster/ is not applied", reading);
+        if (Policy.RefusalBeforeApply(Policy.PartsFor(cuts), context.ListedRemovals) is { } refusal)
+            throw new HeldBackException(refusal.Message, refusal.Remedy);
+    }
+
+    private async Task<List<Removal>> ReadDeclaredCutsAsync(
+        ProvisionedCluster cluster, List<Definition> ofNodes, CancellationToken cancellation)
+    {
+        var client = await cluster.ClientAsync(LoginUse, cancellation);
+        var cuts = new RetentionCuts(client, context.Desired.Declared, context.Clock.Now, cancellation) { OfNodes = ofNodes };
+        return [.. (await cuts.FindAsync(RetentionBaseline)).Select(cut => Removal.ForCut(cut))];
+    }
+
+    /// <summary>Begins an outcome's summary with the result of <see cref="DescribeRevertAsync"/>, if there is one.</summary>
+    public static StageOutcome WithRevertNotice(StageOutcome outcome, string? revertNotice)
+    {
+        if (revertNotice is null) return outcome;
+
+        var summary = $"{RevertNoticePrefix} {revertNotice}; {outcome.Summary}";
+        return (outcome with { Summary = summary }).With(RevertNoticePrefix, revertNotice);
+    }
+
+    /// <summary>Checks whether deploying this checkout would revert commits that are deployed to the cluster.</summary>
+    /// <returns>A phrase that can follow <see cref="RevertNoticePrefix"/>, or null if no commit would be reverted.</returns>
+    public async Task<string?> DescribeRevertAsync(CancellationToken cancellation)
+    {
+        var record = (await ReadAsync(cancellation)).Deployed;
+        var checkout = new Checkout(Root);
+        var commits = new[] { record.Nodes, record.Definitions, record.Stack }.Select(part => part?.Commit).OfType<DeployedCommit>();
+        if (!commits.Any() || checkout.Head() is not { } head) return null;
+
+        using var reader = await ReaderAsync(cancellation);
+        return commits.Distinct().Select(RevertNoticeFor).FirstOrDefault(phrase => phrase is not null);
+
+        string? RevertNoticeFor(DeployedCommit deployed)
+        {
+            var headId = Checkout.ShortId(head);
+            if (deployed.Commit.IsNewerThan(checkout) && (deployed.MergeBase is null || checkout.IsHeadAncestorOf(deployed.Id)))
+                return $"from the deployed commit {deployed.Commit} to the older commit {headId}";
+
+            var isUnknown = checkout.IsShallow() || (IsMainWorkflow && deployed.MergeBase is null);
+            if (isUnknown || checkout.HeadContains(deployed.Id)) return null;
+
+            var isSquashed =
+                checkout.CommitsWithChanges(checkout.MergeBaseWith(deployed.MergeBase))
+                    .Any(commit => checkout.FilesHashOf(commit) == deployed.FilesHash);
+            return deployed.MergeBase is not null && (isSquashed || reader.HistoryHasDeployedValues())
+                ? null
+                : $"from the deployed commit {deployed.Commit} to commit {headId}, whose history does not include the deployed commit. "
+                    + $"Changes that exist only in the deployed commit may be undone";
+        }
+    }
+
+    /// <summary>Prints the confirmed removals. Each removal is printed only once in a run.</summary>
+    public void PrintRemovals(IEnumerable<ForeignChanges> parts)
+    {
+        foreach (var line in Removal.Lines(RemovalPolicy.AllOf(parts).FindAll(removal => context.ListedRemovals.Add(removal.Key))))
+            context.Say($"With your consent, this deployment {(IsPreview ? "would" : "will")} {line}.");
+    }
+
+    private async Task<ForeignChangeReader> ReaderAsync(CancellationToken cancellation) =>
+        new(context, await ReadAsync(cancellation), IsMainWorkflow, RerunCommand);
+
+    private async Task<DeploymentRecord> ReadAsync(CancellationToken cancellation)
+    {
+        if (IsPreview && await context.IsLocalCloudDownAsync(cancellation)) return new(new(), new());
+
+        var record = await context.Deployed.ReadRecordAsync(cancellation);
+        return SkipsTheStack ? record with { Deployed = record.Deployed with { Stack = null } } : record;
+    }
+}

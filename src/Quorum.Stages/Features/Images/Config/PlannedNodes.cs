@@ -1,0 +1,17 @@
+namespace Quorum.Features.Images.Config;
+
+/// <summary>The node properties that the image's configuration is validated against. All slots run the same image.</summary>
+/// <param name="SmallestType">The instance type with the least memory.</param>
+/// <param name="MemoryMiB">The memory of Elasticsearch's container on the smallest instance type.</param>
+/// <param name="AllHaveRoles">True when every slot's task definition sets <c>node.roles</c>.</param>
+internal sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool AllHaveRoles)
+{
+    /// <summary>The smallest volume that holds shards, in GiB. It is null when it is not known.</summary>
+    internal int? SmallestVolumeGiB { get; init; }
+
+    /// <summary>
+    /// The ADDRESS:PORT that the nodes' firewall lets them reach for a remote reindex (the option <c>reindexFrom</c>). Null unless the
+    /// cluster runs on real AWS.
+    /// </summary>
+    internal string? ReindexFrom { get; init; }
+}

@@ -1,0 +1,18 @@
+using Quorum.Base.Clients.Internet;
+using Quorum.Base.Running;
+using Quorum.Foundation;
+
+namespace Quorum.Features.Images.Pinning;
+
+/// <summary>Updates the configuration to the newest patch release of the current Elasticsearch minor version.</summary>
+internal sealed record NextPatchCommand : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => PinAsync(run, write: false);
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => PinAsync(run, write: true);
+
+    private static Task<StageOutcome> PinAsync(CommandRun run, bool write) =>
+        new BasePinner(new(CaBundle.Handler()), run.Context.Clock).NextPatchAsync(run.Settings, run.Cancellation, write);
+}

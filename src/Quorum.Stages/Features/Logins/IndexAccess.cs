@@ -1,0 +1,42 @@
+using System.IO.Enumeration;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+
+namespace Quorum.Features.Logins;
+
+/// <summary>Describes which indices a set of roles may read and write.</summary>
+/// <param name="roleDefinitions">All roles as they are stored in the cluster, including changes made by hand.</param>
+internal sealed class IndexAccess(JsonNode? roleDefinitions)
+{
+    private static readonly string[] ReadPrivileges = ["all", "read"],
+        WritePrivileges = ["all", "write", "index", "create", "create_doc", "delete"];
+
+    public string Describe(IReadOnlyList<string> roles)
+    {
+        var text = $"reads {Patterns(roles, ReadPrivileges, "indices:data/read/")}; "
+            + $"writes {Patterns(roles, WritePrivileges, "indices:data/write/")}";
+        var runAsUsers = roles.SelectMany(role => Texts(roleDefinitions?[role]?["run_as"])).ToList();
+        if (runAsUsers.Count > 0) text += $"; may run as {Words.List(runAsUsers)}";
+
+        var unknown = roles.Where(role => roleDefinitions?[role] is null).ToList();
+        return unknown.Count == 0 ? text : $"{text}; the cluster lists no role {Words.List(unknown)}";
+    }
+
+    private string Patterns(IReadOnlyList<string> roles, string[] privilegeNames, string actionPrefix)
+    {
+        var patterns = from role in roles
+                       from entry in roleDefinitions?[role]?["indices"] as JsonArray ?? []
+                       where Texts(entry["privileges"]).Any(Allows)
+                       from pattern in Texts(entry["names"])
+                       select pattern;
+        return Words.List(patterns.Distinct(), none: "nothing");
+
+        // Elasticsearch treats an action name in a role as a prefix. For example, both "indices:data/" and "indices:data/read/search" grant
+        // some read access.
+        bool Allows(string privilege) => privilegeNames.Contains(privilege)
+            || privilege.StartsWith(actionPrefix, StringComparison.Ordinal)
+            || FileSystemName.MatchesSimpleExpression($"{privilege}*", actionPrefix);
+    }
+
+    private static IEnumerable<string> Texts(JsonNode? list) => (list as JsonArray ?? []).Select(item => $"{item}");
+}

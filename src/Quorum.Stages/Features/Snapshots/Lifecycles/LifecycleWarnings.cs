@@ -1,0 +1,63 @@
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Running;
+using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
+
+namespace Quorum.Features.Snapshots.Lifecycles;
+
+/// <summary>Finds what a restore has left behind that keeps ILM from working, or would let it delete an index unexpectedly.</summary>
+internal sealed class LifecycleWarnings(ElasticsearchClient client, CancellationToken cancellation)
+{
+    /// <summary>Returns the commands that detach the indices completely. One request has room for only so many names.</summary>
+    public static Remedy DetachCommands(string purpose, IEnumerable<string> indices) => Remedy.Join(
+        from batch in ElasticsearchClient.InBatches(indices)
+        let names = string.Join(',', batch.Split(',').Select(Uri.EscapeDataString))
+        select (Remedy)$"{purpose}: {Superuser.Curl("POST", $"/{names}/_ilm/remove")}");
+
+    /// <param name="policies">What each policy would do, such as "logs deletes after 7d instead of 90d".</param>
+    public static Problem KeptStopped(string policies) => new(
+        $"ILM is stopped, and no index rolls over, because a restored global state would delete live indices sooner: {policies}",
+        $"correct each policy: declare it in cluster/ilm and run {Advice.Deploy}, or store it again as you did before\n"
+            + $"when the retentions are right, start ILM: {Superuser.Curl("POST", "/_ilm/start")}");
+
+    /// <summary>Returns a warning if Quorum keeps ILM stopped, or away from one of the indices.</summary>
+    public async Task<Problem?> FindHoldAsync(IEnumerable<IndexSettings> indices)
+    {
+        const string until = "until RestoreData or MoveIn has finished";
+        var formerMode = await new LifecycleHold(client, cancellation).FormerModeAsync();
+        var isStopped = formerMode != "" && await client.IlmModeAsync(cancellation) != LifecycleHold.Running;
+        if (isStopped && formerMode.StartsWith(LifecycleHold.KeptStoppedPrefix, StringComparison.Ordinal))
+            return KeptStopped(formerMode[LifecycleHold.KeptStoppedPrefix.Length..]) with { IsWarning = true };
+        if (isStopped) return Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}");
+
+        var paused = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
+        return paused is [] ? null : Problem.Warning($"ILM does not manage {RestoreSelection.Listed(paused)} {until}");
+    }
+
+    public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
+    {
+        var holdTask = FindHoldAsync(indices);
+        var dueForDeletionTask = FindDueForDeletionAsync(indices.Where(index => !LifecycleMark.IsMarked(index)));
+        await Task.WhenAll(holdTask, dueForDeletionTask);
+
+        var warnings = new List<Problem>();
+        if (await holdTask is { } hold) warnings.Add(hold);
+        if (await dueForDeletionTask is [_, ..] dueForDeletion)
+            warnings.Add(Problem.Warning(
+                "these indices have no ILM policy, but are still in the delete phase of an earlier one, "
+                    + $"so any new policy would delete them at once: {RestoreSelection.Listed(dueForDeletion)}",
+                DetachCommands("to remove the saved phase", dueForDeletion)));
+        return warnings;
+    }
+
+    private async Task<List<string>> FindDueForDeletionAsync(IEnumerable<IndexSettings> indices)
+    {
+        var progress = await client.IlmProgressAsync(cancellation);
+        var inDeletePhase = indices.Where(index => progress.GetValueOrDefault(index.Name)?.Phase == "delete").ToList();
+        if (inDeletePhase is []) return [];
+
+        var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
+        return [.. inDeletePhase.Where(index => policies?[index[IlmSettings.PolicySetting] ?? ""] is null).Select(index => index.Name)];
+    }
+}

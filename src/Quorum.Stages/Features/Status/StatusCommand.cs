@@ -1,0 +1,185 @@
+using System.Net;
+using Amazon.Runtime;
+using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Security;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Unfinished;
+using Quorum.Features.Capacity;
+using Quorum.Features.Smoke;
+using Quorum.Features.Snapshots.Lifecycles;
+using Quorum.Features.Snapshots.Unfinished;
+using Quorum.Foundation;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Features.Status;
+
+/// <summary>Shows the cluster's health and nodes, either once, as a continuously updated screen, or as JSON.</summary>
+internal sealed record StatusCommand(bool Watch, bool Json) : View
+{
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
+
+    public override bool PrintsData => Json;
+
+    public override bool RunsUntilInterrupted => Watch;
+
+    /// <summary>
+    /// Enables the read cache, so that Status does not send the same request twice to build one screen. With <c>--watch</c>, the cache is
+    /// cleared before each refresh.
+    /// </summary>
+    public override bool UsesFactCache => true;
+
+    protected override async Task ShowAsync(CommandRun run)
+    {
+        try
+        {
+            await ShowClusterAsync(run);
+        }
+        catch (Exception failure) when (OutageIn(failure) is { } outage && !Json)
+        {
+            throw await OutageErrorAsync(run, outage);
+        }
+        catch (Exception failure) when (failure.IsClusterFailure)
+        {
+            // An interrupted command, such as a partial Destroy, may be the reason why the cluster cannot be read.
+            var unfinished = await UnfinishedCommandsAsync(run);
+            if (unfinished is []) throw;
+
+            var problems = unfinished.Select(ProblemList.Of).ToList();
+            var cause = LostConnection.Explain(failure, run.Settings);
+            string[] lines = [.. problems.Select(problem => $"{problem}."), cause.Message];
+            var remedy = Remedy.Join(problems.Select(problem => problem.Next));
+            throw new StageException(
+                string.Join(Environment.NewLine, lines), remedy.Then((cause as StageException)?.Remedy ?? ""), failure);
+        }
+    }
+
+    /// <returns>The exception caused by a 5xx response from an AWS service, or null if there is none.</returns>
+    private static Exception? OutageIn(Exception? failure) => failure switch
+    {
+        null => null,
+        { InnerException: AmazonServiceException { StatusCode: >= HttpStatusCode.InternalServerError } } => failure,
+        _ => OutageIn(failure.InnerException),
+    };
+
+    /// <summary>
+    /// Builds the error for an AWS outage. Without SSM, Quorum cannot log in to the cluster, so it reports the ECS tasks and alarms
+    /// instead.
+    /// </summary>
+    private static async Task<StageException> OutageErrorAsync(CommandRun run, Exception outage)
+    {
+        var slots = run.Settings.Infra.Slots.Select(slot => slot.Name).ToList();
+        var tasks = await AwsFailures.OrElse(_ => "ECS does not respond", async () =>
+        {
+            var all = await RunningTasks.ReadAsync(run.Context.Aws.Ecs, run.Settings.EcsClusterName, slots, run.Cancellation);
+            var withoutTask = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
+            return withoutTask is [] ? "running in every slot" : $"not running in {Words.List(withoutTask)}";
+        });
+        var alarms = await AwsFailures.OrElse(
+            _ => [new("not known")], () => FiringAlarms.ReadAsync(run.Settings, run.Context.Clock, run.Cancellation));
+
+        string[] lines =
+        [
+            $"The cluster cannot be queried, because an AWS service is down: {outage.Message}",
+            $"tasks: {tasks}",
+            $"alarms: {(alarms is [] ? "none firing" : string.Join("; ", alarms.Select(alarm => alarm.Text)))}",
+        ];
+        Remedy remedy = $"running nodes do not need that service; check the AWS Health Dashboard, wait, then run {Advice.Status}";
+        return new(string.Join(Environment.NewLine, lines), remedy, outage);
+    }
+
+    /// <summary>Returns the commands that stopped before finishing, or an empty list if they cannot be read from SSM.</summary>
+    private static async Task<IReadOnlyList<WorkRecord>> UnfinishedCommandsAsync(CommandRun run)
+    {
+        var context = run.Context;
+        if (await context.IsLocalCloudDownAsync(run.Cancellation)) return [];
+
+        return await AwsFailures.OrElse<IReadOnlyList<WorkRecord>>(_ => [], async () =>
+        {
+            var unfinished = await context.UnfinishedWorkStore.ReadAsync(run.Cancellation) ?? [];
+            if (unfinished is []) return unfinished;
+
+            var lockHolder = await context.Store.HolderAsync(context.Clock.Now, run.Cancellation);
+            if (lockHolder is null) return unfinished;
+
+            throw new StageException(
+                $"{unfinished[0]} is under way, {unfinished[0].Origin}. The cluster cannot be read during this step of the command.",
+                $"wait, then run {Advice.Status}");
+        });
+    }
+
+    private static async Task<ClusterStatus> WithExpiriesAsync(
+        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        // In a red cluster the security index may be unavailable, and a query for API keys would then hang.
+        var reader = new ExpiryReader(cluster) { QueriesCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
+        var expiries = await reader.ReadAsync(cancellation);
+        return status with { Endings = expiries.All, Errors = [.. status.Errors, .. expiries.ReadErrors] };
+    }
+
+    private static async Task<ClusterStatus> WithMoveAndIlmProblemsAsync(
+        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (status.Health is not (HealthStatus.Green or HealthStatus.Yellow)) return status;
+
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var indices = await client.IndexSettingsAsync(cancellation);
+            var warnings = await new LifecycleWarnings(client, cancellation).ReadAsync(indices);
+            return status with { Move = UnfinishedMove.FindIn(indices), IlmProblems = warnings };
+        }
+        catch (ElasticsearchException failure)
+        {
+            return status with { Errors = [.. status.Errors, failure.Message] };
+        }
+    }
+
+    private static Task<ClusterStatus> WithSpotAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation) =>
+        AwsFailures.OrElse(failure => status with { Errors = [.. status.Errors, failure.Message] }, async () =>
+        {
+            var slots = await cluster.Spot.FindAsync(cancellation);
+            return status with { OnSpot = slots.ConvertAll(slot => slot.Name) };
+        });
+
+    private async Task ShowClusterAsync(CommandRun run)
+    {
+        var cluster = await run.DeployedClusterAsync();
+        var capacityReader = new CapacityReader(run.Settings, run.Context.Clock, cluster.Infra);
+
+        if (Json)
+        {
+            var text = StatusView.Json(await ReadAsync());
+            run.Context.Reports.WriteText("status.json", text + "\n");
+            run.Output.Print(Redaction.Shared.ApplyToJson(text));
+        }
+        else if (Watch)
+        {
+            await StatusView.WatchAsync(run.Output.Stdout, ReadAsync, WatchInterval, run.Context.Clock, run.Cancellation);
+        }
+        else
+        {
+            StatusView.Write(run.Output.Stdout, await ReadAsync());
+        }
+
+        async Task<ClusterStatus> ReadAsync()
+        {
+            try
+            {
+                var status = await cluster.Status.ReadAsync(run.Cancellation, capacityReader: capacityReader);
+                status = status with { Deployed = run.Results.Of<DeployedStatus>()?.Text };
+                status = await WithExpiriesAsync(status, cluster, run.Cancellation);
+                status = await WithMoveAndIlmProblemsAsync(status, cluster, run.Cancellation);
+                status = await WithSpotAsync(status, cluster, run.Cancellation);
+                return await LostParameterCheck.AddAsync(status, run.Context, run.Cancellation);
+            }
+            catch (NoInstanceException noInstance)
+            {
+                throw await new SlotsWithoutInstance(run.Context, cluster.Infra).ExplainAsync(noInstance, run.Cancellation);
+            }
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Quorum.Base.Cluster.Expiry;
+using Quorum.Base.Running;
+using Quorum.Base.Running.Display;
+using Quorum.Features.Capacity;
+using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.History;
+using Quorum.Operations.Roll;
+
+namespace Quorum.Hosting.Reports;
+
+/// <summary>Writes a run's results as step outputs for the later steps and jobs of a GitHub workflow.</summary>
+internal sealed class StepOutputs(GitHubActions github, RunResults results)
+{
+    public void Write(RunReport report)
+    {
+        if (results.Of<RolledCluster>()?.Report is { Slots.Count: > 0 } roll)
+        {
+            var digests = roll.Slots.Select(slot => slot.Digest).Where(digest => digest.Length > 0).Distinct();
+            github.SetOutput("digest", string.Join(' ', digests));
+            github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
+        }
+
+        if (results.Of<CapacityReport>() is { } capacity) github.SetOutput("room", capacity.IssueText);
+        if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.IssueText);
+        if (results.Of<ExpiryList>() is { } expiries)
+        {
+            github.SetOutput("endings", expiries.IssueText);
+            github.SetOutput("deploy-due", expiries.IsDeployDue ? "true" : "false");
+        }
+
+        if (results.LockedMessage is not null) github.SetOutput("busy", results.LockedMessage);
+        if (results.Of<HeldBackException>() is not null) github.SetOutput("held-back", "true");
+        if (results.CanResume) github.SetOutput("go-on", "true");
+        if (!report.Succeeded) github.SetOutput("failure", report.Failure);
+        github.SetOutput("cluster", report.ClusterName);
+        github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");
+    }
+}

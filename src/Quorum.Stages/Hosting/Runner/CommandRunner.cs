@@ -1,0 +1,290 @@
+using Quorum.Base.Clients.Git;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
+using Quorum.Base.Stack;
+using Quorum.Features.History;
+using Quorum.Features.Verification;
+using Quorum.Foundation;
+using Quorum.Hosting.Reports;
+using Quorum.Pipeline.BuildImage;
+using Quorum.Pipeline.Plan.Guards;
+using Quorum.Pipeline.ProvisionInfra;
+using Quorum.Pipeline.RollService;
+using Quorum.Rollout.Driving;
+
+namespace Quorum.Hosting.Runner;
+
+/// <summary>
+/// Performs the steps that all commands share: checking the account, taking the lock, recording the work in progress, and choosing between
+/// a preview and a real run.
+/// </summary>
+internal sealed class CommandRunner : IAsyncDisposable
+{
+    private readonly IReadOnlyList<Command> _plan;
+    private readonly IDisplay _display;
+    private readonly WorkRecorder _workRecorder;
+    private readonly GitAnswers _gitAnswers;
+    private QuorumSettings? _adoptedSettings;
+    private IAsyncDisposable? _heldLock;
+    private Exception? _failure;
+    private Command? _firstIncomplete;
+    private StopReason? _stopReason;
+    private RunDeadline? _deadline;
+
+    /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
+    public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
+    {
+        Context = new(settings, clock);
+        _plan = plan;
+        _display = display;
+        _workRecorder = new(plan);
+        _gitAnswers = new(clock);
+    }
+
+    /// <summary>Whether each command only reports what it would do, without changing anything.</summary>
+    public bool DryRun { get; init; }
+
+    /// <summary>
+    /// Whether a team's custom Nuke targets run between the commands. Custom targets may change anything, so the cached results of earlier
+    /// reads are then discarded before each command.
+    /// </summary>
+    public bool HasOtherTargets { get; init; }
+
+    public StageContext Context { get; private set; }
+
+    public RunResults Results { get; } = new();
+
+    /// <summary>The purpose of the run and the reason it stopped, for the first lines of the summary.</summary>
+    public RunSubject Subject => new()
+    {
+        DeployTarget = _plan.LastOrDefault(command => command.DeployTarget is not null)?.DeployTarget,
+        IsDryRun = DryRun,
+        Stop = _stopReason ?? StopReason.Failed,
+    };
+
+    /// <summary>Returns everything that is wrong with the options of these commands.</summary>
+    public static IEnumerable<InputProblem> Problems(IEnumerable<Command> commands) =>
+        commands.SelectMany(ProblemsOf).Distinct();
+
+    public async Task<StageOutcome> RunAsync(Command command, CancellationToken interrupt)
+    {
+        await AdoptSettingsAsync();
+        try
+        {
+            var outcome = await _display.ShowAsync(
+                command, Context, output => PreviewOrExecuteAsync(command, output, interrupt), interrupt);
+            await FailForShortfallsAsync(command, interrupt);
+            return outcome;
+        }
+        catch (Exception)
+        {
+            await RunAfterFailureAsync(interrupt);
+            throw;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await ReleaseLockAsync();
+        Context.Dispose();
+    }
+
+    private static IEnumerable<InputProblem> ProblemsOf(Command command)
+    {
+        try
+        {
+            command.Check();
+            return [];
+        }
+        catch (InputException error)
+        {
+            return error.Problems;
+        }
+    }
+
+    /// <summary>
+    /// Recreates the AWS clients if an earlier command changed the run's settings. For example, LocalUp may have started the embedded AWS
+    /// on a different port.
+    /// </summary>
+    private async Task AdoptSettingsAsync()
+    {
+        var newSettings = Results.Settings;
+        if (newSettings is null || ReferenceEquals(newSettings, _adoptedSettings)) return;
+
+        await DisposeAsync();
+        _adoptedSettings = newSettings;
+        Context = new(newSettings, Context.PlainClock);
+        Results.ExistingCluster = null;
+    }
+
+    private async Task<StageOutcome> PreviewOrExecuteAsync(Command command, IOutput output, CancellationToken interrupt)
+    {
+        // Cancel the command if the run loses the cluster's lock.
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(interrupt, Context.Lock.LockLostToken);
+        var run = new CommandRun(Context, Results, output, cancellation.Token) { DeploysTheCheckout = Subject.DeployTarget is not null };
+        Context.Say = output.Say;
+        if (HasOtherTargets || !command.UsesFactCache) Context.Facts.Discard();
+        Context.Facts.IsCaching = command.UsesFactCache;
+
+        var keepsTheCheckout = command is BuildImageCommand or { DeployTarget: not null } or { Effect: Effect.Reads };
+        if (HasOtherTargets || !keepsTheCheckout) _gitAnswers.Discard();
+        GitAnswers.Current.Value = keepsTheCheckout ? _gitAnswers : null;
+
+        try
+        {
+            var outcome = DryRun ? await PreviewAsync(command, run) : await ExecuteAsync(command, run, interrupt);
+            var unused = command.Name == _plan.LastOrDefault(each => each.AcceptsAllowOption)?.Name
+                ? run.Settings.Consent.UnusedWarnings
+                : [];
+            return outcome.Warn(unused);
+        }
+        catch (Exception failure)
+        {
+            _stopReason ??= StopReasonOf(command, failure, interrupt);
+            if (_stopReason == StopReason.OutOfTime) Results.CanResume = _deadline!.HasProgressed;
+
+            await HistoryRecorder.FailAsync(command, run, failure);
+            await _workRecorder.FailAsync(command, run, failure);
+            await ReleaseLockAsync();
+            Results.KeepEvidenceOf(failure);
+            Results.Store(HeldBackException.FindIn(failure) ?? Results.Of<HeldBackException>());
+            _failure = failure;
+            throw;
+        }
+        finally
+        {
+            Context.Facts.IsCaching = false;
+        }
+    }
+
+    /// <summary>After the run's last command, fails the first command that had to leave a part of its work undone.</summary>
+    private async Task FailForShortfallsAsync(Command finished, CancellationToken interrupt)
+    {
+        if (Context.Shortfalls.ToException() is not { } failure) return;
+
+        _firstIncomplete ??= finished;
+        if (finished.Name == _plan[^1].Name) await _display.ShowAsync(_firstIncomplete, Context, _ => throw failure, interrupt);
+    }
+
+    private StopReason StopReasonOf(Command command, Exception failure, CancellationToken interrupt)
+    {
+        if (interrupt.IsCancellationRequested) return StopReason.Interrupted;
+        if (failure.InnerException is OutOfTimeException) return StopReason.OutOfTime;
+        if (failure is RollLockedException || Results.LockedMessage is not null) return StopReason.Locked;
+
+        var isUntouched = !DryRun && Subject.IsBeforeSmokeTest(command.Name) && _workRecorder.HasChangedNothing(failure);
+        return isUntouched ? StopReason.BeforeAnyChange : StopReason.Failed;
+    }
+
+    private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)
+    {
+        if (command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
+        var outcome = await command.PreviewAsync(run);
+        if (command.HoldsLock) await AllGuards.RequireAsync(new(run) { IsPreview = true }, GuardPoint.AnyChange);
+        return await WorkRecorder.PreviewAsync(command, run, outcome);
+    }
+
+    private async Task<StageOutcome> ExecuteAsync(Command command, CommandRun run, CancellationToken interrupt)
+    {
+        if (_heldLock is null) RequireLastingCredentials(command, run.Settings);
+        if (command.HoldsLock && _heldLock is null) await TakeLockAsync(command, run, interrupt);
+        if (command.Effect == Effect.StopsLocalCloud) await RequireFreeLockAsync(interrupt);
+
+        var work = await _workRecorder.OpenAsync(command, run);
+        var outcome = await RunWithDeadlineAsync(command, run with { Work = work });
+        outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome);
+        outcome = await _workRecorder.CloseAsync(command, run, outcome);
+
+        var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
+        if (next is not { HoldsLock: true }) await ReleaseLockAsync();
+        return outcome;
+    }
+
+    /// <summary>Refuses a run that could never finish its first step, so that it does not leave a change half done.</summary>
+    private void RequireLastingCredentials(Command next, QuorumSettings settings)
+    {
+        var remaining = _plan.SkipWhile(command => command.Name != next.Name).ToList();
+        if (remaining.Exists(command => command.Effect == Effect.ChangesStack))
+            DeadlineOf(settings)?.RequireCredentialsFor(Context.Clock.Now, RunDeadline.StackUpdateTime, "an update of the stack");
+        if (remaining.Exists(command => command.RestartsNodes))
+            DeadlineOf(settings)?.RequireCredentialsFor(Context.Clock.Now, RollPolicies.LongestRestart(settings), "the restart of a node");
+    }
+
+    private RunDeadline? DeadlineOf(QuorumSettings settings) =>
+        _deadline ??= RunDeadline.Read(RunEnvironment.Get, usesAws: settings.Cloud == CloudKind.Aws);
+
+    private async Task<StageOutcome> RunWithDeadlineAsync(Command command, CommandRun run)
+    {
+        if (!command.HoldsLock) return await command.RunAsync(run);
+
+        RunDeadline.Current = DeadlineOf(run.Settings);
+        try
+        {
+            var timeNeeded = command.StopsNodes ? RollPolicies.For(run.Settings).RestartTime : TimeSpan.Zero;
+            _deadline?.RequireTime(Context.Clock.Now, timeNeeded, command.Name);
+            return await command.RunAsync(run);
+        }
+        catch (OutOfTimeException timeout)
+        {
+            throw timeout.AsFailure();
+        }
+    }
+
+    private async Task RunAfterFailureAsync(CancellationToken interrupt)
+    {
+        var failure = _failure;
+        _failure = null;
+        if (failure is null) return;
+
+        var next = _plan.Where(command => command.RunsAfterFailure(failure)).Take(1);
+        if (!DryRun && _plan.Any(command => command is RollServiceCommand))
+            next = next.Concat(BlockedDeployment.UrgentCommandsAfter(failure));
+
+        foreach (var command in next)
+        {
+            // This command runs after an earlier command has failed. If it fails too, its error is displayed but not thrown.
+            var running = RunAsync(command, interrupt);
+            await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            var isUnchanged = running is { IsCompletedSuccessfully: true, Result.Result: StageResult.Unchanged };
+            if (!isUnchanged && _stopReason == StopReason.BeforeAnyChange) _stopReason = StopReason.Failed;
+        }
+    }
+
+    private async Task TakeLockAsync(Command command, CommandRun run, CancellationToken interrupt)
+    {
+        if (Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
+        await Context.CheckAccountAsync(run.Progress, interrupt);
+        if (run.Settings.Cloud == CloudKind.Aws) Context.Aws.Time.RequireCorrectLocalClock();
+        await command.AskAsync(run);
+        _heldLock = await Context.Lock.HoldAsync(interrupt);
+        Context.Deployed.DetachEntry();
+        await AllGuards.RequireAsync(new(run) { Cancellation = interrupt }, GuardPoint.AnyChange);
+        await new BootstrapFlagRepair(Context, run.Progress).TryRestoreAsync(interrupt);
+
+        // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.
+        Results.ExistingCluster = null;
+    }
+
+    private async Task RequireFreeLockAsync(CancellationToken interrupt)
+    {
+        if (await Context.FindLocalCloudAsync(interrupt) is not { } running) return;
+
+        // Before stopping the embedded AWS, check that no other run holds the cluster's lock. Look for the lock in the region that the
+        // emulator was started with, because the profile's region may have been edited since.
+        using var lockContext =
+            new StageContext(Context.Settings with { Region = running.Region ?? Context.Settings.Region }, Context.PlainClock);
+        var heldLock = await lockContext.Lock.HoldAsync(interrupt);
+        await heldLock.DisposeAsync();
+    }
+
+    private async Task ReleaseLockAsync()
+    {
+        _workRecorder.StopTracking();
+        var heldLock = Interlocked.Exchange(ref _heldLock, null);
+        if (heldLock is not null) await heldLock.DisposeAsync();
+    }
+}

@@ -1,0 +1,4 @@
+namespace Quorum.Operations.Roll;
+
+/// <summary>The result of a dry run of Rollback that would restart slots.</summary>
+internal sealed record PlannedRollback;

@@ -1,0 +1,96 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorum.Foundation;
+
+namespace Quorum.Pipeline.Plan;
+
+/// <summary>The result of the Plan command: what Deploy would do.</summary>
+/// <param name="Roll">The roll's steps with their reasons, or an explanation of why they are not known yet.</param>
+/// <param name="Mermaid">A diagram of the topology, which is also written to <c>artifacts/topology.mmd</c>.</param>
+/// <param name="Kept">The content of <c>artifacts/plan.json</c>. A later <c>Plan --since</c> reads that file to show what a pull request
+/// changes.</param>
+internal sealed record DeploymentPlan(
+    string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept)
+{
+    /// <summary>Why Deploy would refuse this plan, or null if it would not.</summary>
+    public StageException? Refusal { get; init; }
+
+    /// <summary>The changes from the folder <c>cluster/</c>. Empty if there is no such folder.</summary>
+    public string Declared { get; init; } = "";
+
+    /// <summary>How Kibana would change, or null if it would not.</summary>
+    internal string? Kibana { get; init; }
+
+    /// <summary>A short list of everything that Deploy would do. It is empty only if Deploy would change nothing.</summary>
+    internal IReadOnlyList<PlanEffect> Effects { get; init; } = [];
+
+    /// <summary>What an administrator must do before a workflow can deploy this plan, or null if no administrator is needed.</summary>
+    internal string? AdministratorSteps { get; init; }
+
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Warnings and advice that are printed even when the plan's details are hidden.</summary>
+    internal IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>A sentence on what the checkout was compared with.</summary>
+    internal string? ComparisonNote { get; init; }
+
+    /// <summary>The settings, files and definitions that change, worded as the History command shows them.</summary>
+    internal IReadOnlyList<string> Differences { get; init; } = [];
+
+    /// <summary>The body of the short plan. It is null for a first deployment, whose plan is always complete.</summary>
+    internal PlanOutline? Outline { get; init; }
+}
+
+/// <summary>The part of a plan that is saved in <c>artifacts/plan.json</c>.</summary>
+/// <param name="Tag">The image's tag, which is a hash of its content.</param>
+/// <param name="Graph">The resources.</param>
+/// <param name="Declared">A hash of each definition in <c>cluster/</c>.</param>
+internal sealed record KeptPlan(
+    string Tag,
+    JsonElement Graph,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Dictionary<string, string>? Declared = null)
+{
+    /// <summary>The values in <c>cluster/</c>, without those that look like secrets.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? Values { get; init; }
+
+    /// <summary>The tag of Kibana's image. It is null without Kibana.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? KibanaTag { get; set; }
+
+    /// <summary>The Quorum version that created the plan. Plans from older releases lack this property and the properties below.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Release { get; set; }
+
+    /// <summary>The commit that was planned. It is null outside a repository.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Commit { get; set; }
+
+    /// <summary>The version of Elasticsearch.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Version { get; set; }
+
+    /// <summary>The parameter <c>ClusterSecurity</c>.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Security { get; set; }
+
+    /// <summary>The base image if it is not pinned and so cannot be deployed to AWS. Otherwise null.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Unpinned { get; set; }
+
+    /// <summary>A hash of each slot's task definition.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Dictionary<string, string>? Revisions { get; set; }
+
+    /// <summary>The settings and hashes that the deployment history would record.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Dictionary<string, string>? Manifest { get; set; }
+
+    /// <summary>A hash of each value that is masked in this plan, keyed by its JSON path. It is null if there is none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Dictionary<string, string>? Masked { get; set; }
+}
+
+[JsonSerializable(typeof(KeptPlan))]
+internal sealed partial class PlanJson : JsonSerializerContext;

@@ -1,6 +1,0 @@
-using Quorum.Foundation;
-
-namespace Quorum.Stack.Balancer;
-
-/// <summary>A stack update was refused because it would replace the load balancer. A parameter file cannot allow that.</summary>
-internal sealed class BalancerReplacementException(string message, Remedy remedy) : StageException(message, remedy);

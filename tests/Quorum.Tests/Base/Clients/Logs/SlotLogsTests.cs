@@ -1,0 +1,73 @@
+using Amazon.CloudWatchLogs;
+using Amazon.CloudWatchLogs.Model;
+using Quorum.Base.Clients.Logs;
+using Quorum.Foundation;
+using Quorum.Tests.Base.Clients.Access;
+
+namespace Quorum.Tests.Base.Clients.Logs;
+
+public sealed class SlotLogsTests
+{
+    private readonly ManualClock _clock = new();
+    private readonly List<(string? Token, string? Prefix)> _asked = [];
+
+    [Fact]
+    public async Task Last_EmptyPageWithATokenInBetween_ReadsOnAndKeepsTheNewest()
+    {
+        var lines = await Logs(
+            new() { Events = [Line(1, "es-a1/elasticsearch/t1", "one"), Line(2, "es-a1/elasticsearch/t1", "two\n")], NextToken = "1" },
+            new() { Events = [], NextToken = "2" },
+            new() { Events = [Line(3, "es-b1/elasticsearch/t2", "three")] }).LastAsync(null, 2, default);
+        Assert.Equal([("es-a1", "two"), ("es-b1", "three")], lines.Select(line => (line.Slot, line.Text)));
+        Assert.Equal([null, "1", "2"], _asked.Select(page => page.Token));
+    }
+
+    [Fact]
+    public async Task Last_OneSlot_AsksForItsStreamsOnly()
+    {
+        Assert.Empty(await Logs(new FilterLogEventsResponse()).LastAsync("es-a1", 2, default));
+        // es-a1 and not es-a10.
+        Assert.Equal(["es-a1/"], _asked.Select(each => each.Prefix).Distinct());
+    }
+
+    [Fact]
+    public async Task Last_OfAnHourWithHundredsOfPages_AreTheNewestLines()
+    {
+        var client = Scripted.Client<IAmazonCloudWatchLogs>(asked =>
+        {
+            var request = (FilterLogEventsRequest)asked;
+            var first = (int)(DateTimeOffset.FromUnixTimeMilliseconds(request.StartTime!.Value) - _clock.Now).TotalSeconds;
+            var second = request.NextToken is null ? first : int.Parse(request.NextToken, null);
+            var next = second < 0 ? $"{second + 5}" : null;
+            return new FilterLogEventsResponse { Events = [Line(second, "es-a1/", $"{second}")], NextToken = next };
+        });
+
+        var lines = await new SlotLogs(client, "/quorum/q/elasticsearch", _clock).LastAsync(null, 20, default);
+
+        Assert.Equal((20, "0"), (lines.Count, lines[^1].Text));
+    }
+
+    [Fact]
+    public async Task Last_GroupIsMissing_SaysWhichAndWhatToDo()
+    {
+        var failed = await Assert.ThrowsAsync<StageException>(() => Logs().LastAsync(null, 2, default));
+        Assert.Contains("/quorum/q/elasticsearch", failed.Message);
+        Assert.Contains("logs:FilterLogEvents", failed.Remedy.ToString());
+    }
+
+    private FilteredLogEvent Line(int second, string stream, string text) =>
+        new() { Timestamp = (_clock.Now + TimeSpan.FromSeconds(second)).ToUnixTimeMilliseconds(), LogStreamName = stream, Message = text };
+
+    /// <summary>Answers page by page; without pages the group does not exist.</summary>
+    private SlotLogs Logs(params FilterLogEventsResponse[] pages)
+    {
+        var client = Scripted.Client<IAmazonCloudWatchLogs>(asked =>
+        {
+            var request = (FilterLogEventsRequest)asked;
+            _asked.Add((request.NextToken, request.LogStreamNamePrefix));
+            return pages.Length == 0 ? throw new ResourceNotFoundException(
+                "The specified log group does not exist.") : pages[(_asked.Count - 1) % pages.Length];
+        });
+        return new SlotLogs(client, "/quorum/q/elasticsearch", _clock);
+    }
+}
