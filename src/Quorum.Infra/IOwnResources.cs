@@ -9,6 +9,7 @@ namespace Quorum.Infra;
 /// </summary>
 public interface IOwnResources
 {
+    /// <summary>Adds your resources.</summary>
     /// <param name="cluster">The cluster. Use it as the parent of the resources or the component that you add.</param>
     void AddTo(Cluster cluster);
 

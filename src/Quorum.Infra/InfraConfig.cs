@@ -11,6 +11,7 @@ public sealed partial record InfraConfig
 {
     internal static readonly InfraConfig Defaults = new() { ClusterName = "", Region = "", AccountId = "" };
 
+    /// <summary>The names of the availability zones, such as <c>eu-central-1a</c>.</summary>
     public IReadOnlyList<string> Zones => [.. ZoneLetters.Select(letter => Region + letter)];
 
     /// <summary>The slots that this configuration declares.</summary>
@@ -37,8 +38,10 @@ public sealed partial record InfraConfig
 
     internal string KibanaRepositoryName => $"{RepositoryName}/kibana";
 
+    /// <summary>The name of the private hosted zone.</summary>
     public string DnsZone => $"{ClusterName}.internal";
 
+    /// <summary>The path of the cluster's SSM parameters.</summary>
     public string ParameterPath => $"/quorum/{ClusterName}";
 
     /// <summary>
@@ -47,8 +50,10 @@ public sealed partial record InfraConfig
     /// </summary>
     public string CaPath => $"/quorum-ca/{ClusterName}";
 
+    /// <summary>The name of the nodes' log group.</summary>
     public string LogGroup => $"/quorum/{ClusterName}/elasticsearch";
 
+    /// <summary>The name of the snapshots' bucket.</summary>
     public string SnapshotBucket => $"{ClusterName}-snapshots-{AccountId}-{Region}";
 
     internal SnapshotPlan Snapshots => SnapshotPlan.Of(this);

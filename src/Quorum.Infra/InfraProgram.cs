@@ -37,12 +37,8 @@ public static class InfraProgram
     }
 
     /// <returns>The stack's outputs, which the pipeline reads as <c>InfraOutputs</c>.</returns>
-    internal static Task<IDictionary<string, object?>> DefineAsync(
-        InfraConfig config, ComponentResourceOptions? options = null) =>
-        DefineAsync(config, options, teamResources: []);
-
     internal static async Task<IDictionary<string, object?>> DefineAsync(
-        InfraConfig config, ComponentResourceOptions? options, IReadOnlyList<IOwnResources> teamResources)
+        InfraConfig config, ComponentResourceOptions? options = null, params IReadOnlyList<IOwnResources> teamResources)
     {
         // Run the team's Pulumi transformations before Quorum's own, so that the stack's JSON export includes the team's changes.
         options ??= new();

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace Team.Tests;
 
@@ -23,6 +24,8 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
     public async Task Template_FromAFolderFeed_DeploysRollsAndTakesTheNextVersion()
     {
         var firstVersion = await PackAsync("1.0.0");
+        AssertApiIsDocumented("Quorum.Build", firstVersion);
+        AssertApiIsDocumented("Quorum.Infra", firstVersion);
         workstation.Write(
             "nuget.config", """<configuration><packageSources><add key="team" value="feed" /></packageSources></configuration>""");
 
@@ -181,6 +184,22 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
         foreach (var project in (string[])["build/_build.csproj", "infra/Infra.csproj"])
             workstation.Edit($"{repo}/{project}", text => text.Replace("[$(QuorumVersion)]", "$(QuorumVersion)"));
         Assert.Matches("(?s)QuorumVersion is 0.9.0-gone, but .*No feed has", (await workstation.TryAsync(repo, "./build.sh --help")).Error);
+    }
+
+    private void AssertApiIsDocumented(string name, string version)
+    {
+        using var package = ZipFile.OpenRead(workstation.PathOf($"feed/{name}.{version}.nupkg"));
+        using var xml = package.Entries.Single(entry => entry.Name == $"{name}.xml").Open();
+        var documented = XDocument.Load(xml).Descendants("member")
+            .Where(member => !string.IsNullOrWhiteSpace(member.Value))
+            .Select(member => member.Attribute("name")!.Value["P:".Length..]);
+
+        var typesAndProperties = Directory.GetFiles(workstation.PathOf($"quorum/src/{name}"), "PublicAPI.*.txt")
+            .SelectMany(File.ReadLines)
+            .Select(line => line.Split(".get -> ")[0])
+            .Where(line => line.StartsWith(name, StringComparison.Ordinal) && !line.Contains(' '));
+        Assert.NotEmpty(typesAndProperties);
+        Assert.Empty(typesAndProperties.Except(documented));
     }
 
     private async Task<string> PackAsync(string release)

@@ -35,7 +35,7 @@ public interface IPack : IStage
             var repository = new NewRepository(RootDirectory, NewFolder);
             var version = await repository.CreateAsync(run.Progress);
             var summary = $"{NewFolder} uses Quorum {version}. No feed has these packages, so commit .nuke/packages with the other files";
-            if (DefaultBranch.ApplyToTemplate(repository.Folder) is { } branch)
+            if (TemplateBranch.Apply(repository.Folder) is { } branch)
                 summary += $". Pushes to {branch} deploy; if you rename that branch, change deploy.yml and the profiles' gitHubBranch";
 
             var workflows = new CallerWorkflows(repository.Folder);

@@ -12,6 +12,15 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// </summary>
 internal static class DefinitionReader
 {
+    /// <summary>The field types, including those of Elastic's own plugins.</summary>
+    private static readonly Vocabulary FieldTypes = new(
+        "aggregate_metric_double alias annotated_text binary boolean byte completion constant_keyword counted_keyword",
+        "date date_nanos date_range dense_vector double double_range flattened float float_range geo_point geo_shape",
+        "half_float histogram icu_collation_keyword integer integer_range ip ip_range join keyword long long_range",
+        "match_only_text murmur3 nested object passthrough percolator point rank_feature rank_features rank_vectors",
+        "scaled_float search_as_you_type semantic_text shape short sparse_vector text token_count unsigned_long",
+        "version wildcard");
+
     private const string CommonFields = "version _meta deprecated";
 
     private const string FieldProcessors = "append attachment bytes circle convert csv date date_index_name dissect dot_expander enrich "
@@ -113,7 +122,7 @@ internal static class DefinitionReader
         if (template["settings"] is { } settings) template["settings"] = call.Nest(Rest.NewIndexSettings(call, settings));
         foreach (var (path, type) in RestCall.Flatten(template["mappings"]))
             if (path.Split('.') is [.., "properties" or "fields", var field, "type"] and ["properties", ..]
-                && !Accepts(call, Vocabulary.FieldTypes, "the field type", $"{type}"))
+                && !Accepts(call, FieldTypes, "the field type", $"{type}"))
                 throw new RestError(
                     400,
                     "illegal_argument_exception",

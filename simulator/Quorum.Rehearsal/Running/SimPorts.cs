@@ -295,6 +295,12 @@ internal sealed class SimRollStore(SimWorld world, SimRunner runner, SlotMap? ma
     private LockAnswer Answer(LockOwner owner) => new(State.Owner == owner, State.Owner?.Name ?? "nobody", State.Heartbeat);
 }
 
+/// <summary>Listens to nothing.</summary>
+internal sealed class NoEvents : IRollEvents
+{
+    public static readonly NoEvents Instance = new();
+}
+
 /// <summary>Writes decisions into the timeline.</summary>
 internal sealed class TraceEvents(Trace trace, SimRunner runner) : IRollEvents
 {

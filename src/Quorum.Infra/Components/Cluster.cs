@@ -86,13 +86,16 @@ public sealed class Cluster : ComponentResource
         RegisterOutputs();
     }
 
+    /// <summary>The configuration that the profile and its options result in.</summary>
     public InfraConfig Config { get; }
 
+    /// <summary>The VPC and its subnets.</summary>
     public Network Network { get; }
 
+    /// <summary>The security groups.</summary>
     public Firewall Firewall { get; }
 
-    /// <summary>The stack's outputs. The pipeline reads them as <c>InfraOutputs</c>.</summary>
+    /// <summary>The stack's outputs.</summary>
     public IDictionary<string, object?> Outputs { get; }
 
     /// <param name="options">The options of the root component, or null for the defaults.</param>

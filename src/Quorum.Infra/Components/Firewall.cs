@@ -12,6 +12,7 @@ namespace Quorum.Infra.Components;
 /// </summary>
 public sealed class Firewall : Part
 {
+    /// <summary>The nodes' ports for clients, for other nodes and for the load balancer's health check.</summary>
     public const int HttpPort = 9200, TransportPort = 9300, ReadinessPort = 9399;
     private const int HttpsPort = 443, SshPort = 22;
 
@@ -38,14 +39,19 @@ public sealed class Firewall : Part
         RegisterOutputs();
     }
 
+    /// <summary>The group of the nodes' instances.</summary>
     public SecurityGroup Slots { get; }
 
+    /// <summary>The group whose members may connect to Elasticsearch. Add it to your applications.</summary>
     public SecurityGroup Clients { get; }
 
+    /// <summary>The load balancer's group, or null without a load balancer.</summary>
     public SecurityGroup? Balancer { get; }
 
+    /// <summary>The bastion's group, or null without a bastion.</summary>
     public SecurityGroup? Bastion { get; }
 
+    /// <summary>The group of the interface endpoints, or null without them.</summary>
     public SecurityGroup? Endpoints { get; }
 
     internal SecurityGroup? Kibana { get; }

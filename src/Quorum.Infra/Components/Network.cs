@@ -4,6 +4,7 @@ using Pulumi.Aws.Ec2;
 namespace Quorum.Infra.Components;
 
 /// <summary>A VPC or a subnet, either created by this stack or specified in the configuration.</summary>
+/// <param name="Id">Its ID in AWS.</param>
 public sealed record Place(Output<string> Id);
 
 /// <summary>
@@ -30,6 +31,7 @@ public sealed class Network : Part
         RegisterOutputs();
     }
 
+    /// <summary>The VPC that has the cluster.</summary>
     public Place Vpc { get; }
 
     /// <summary>The private subnets, one in each zone.</summary>

@@ -134,9 +134,3 @@ internal interface IRollEvents
     /// <summary>How far the recoveries and snapshots are that a long wait began with.</summary>
     void Progressed(StageProgress work) { }
 }
-
-/// <summary>Listens to nothing.</summary>
-internal sealed class NoEvents : IRollEvents
-{
-    public static readonly NoEvents Instance = new();
-}

@@ -59,7 +59,7 @@ internal sealed class RollDriver(RollWorld world, Policy policy)
             await _actions.LoadAsync(goal, cancellation);
             var end = await RollAsync(cancellation);
             var took = world.Clock.Now - begun;
-            return new RollResult(RollActions.EndOf(end), end, _last, _actions.Goal, policy, _actions.Created, _actions.Count, took);
+            return new RollResult(RollActions.EndOf(end), end, _last, _actions.Goal, policy, _actions.Created, took);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

@@ -13,7 +13,6 @@ internal sealed record RollResult(
     Goal Goal,
     Policy Policy,
     SlotSet Created,
-    int Actions,
     TimeSpan Took)
 {
     public RollRecord Record => Last.Record;

@@ -105,14 +105,12 @@ internal sealed class RollJournal(IClock clock, IProgress<StageProgress>? progre
             IsOnlyAdded = IsOnlyAdded(slot.Name),
         });
         var reason = result.End == RollEnd.Completed ? "" : result.Reason;
-        return new RollTimeline(ended - result.Took, ended, Outcome(result), reason, [.. slots], _health, [], _waits)
+        return new RollTimeline(ended - result.Took, ended, RollOutcome.Of(result), reason, [.. slots], _health, [], _waits)
         {
             Sets = touches.LastOrDefault().Set,
             Elections = _elections,
         };
     }
-
-    public static string Outcome(RollResult result) => RollOutcome.Of(result);
 
     /// <summary>Returns the roll's slots, without those of an open set that the roll halted before it stopped them.</summary>
     internal List<SlotTouch> TouchesOf(RollResult result)

@@ -34,7 +34,7 @@ internal sealed record RollReport(
         });
         var touches = journal.TouchesOf(result);
         return new(
-            RollJournal.Outcome(result),
+            RollOutcome.Of(result),
             result.Reason,
             result.WayOut,
             result.Record.RollId,

@@ -44,7 +44,7 @@ public sealed class UpdateTests : IDisposable
             PathOf(""), "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--allow-empty", "-m", "first");
         Assert.Equal(branch != "main", Warns());
 
-        DefaultBranch.ApplyToTemplate(PathOf(""));
+        TemplateBranch.Apply(PathOf(""));
 
         Assert.False(Warns());
         Assert.Matches($@"branches: \[""?{branch}""?\]", File.ReadAllText(PathOf(DeployFile)));

@@ -66,7 +66,7 @@ public abstract class PulumiTest : IDisposable
     /// <summary>Runs the stack's part of <c>Destroy</c>. The fake account has no nodes to stop.</summary>
     private protected async Task<StageOutcome> DestroyAsync(QuorumSettings settings, params string[] dataToDelete)
     {
-        var access = new StackAccess(SystemClock.Instance, Handler: null, Clients);
+        var access = new StackAccess(SystemClock.Instance, Clients);
         using var stack = await ClusterStack.OpenAsync(access, settings, canWrite: true, Progress, default);
         await stack.RepairAsync(default);
 

@@ -10,7 +10,7 @@ public sealed class TeardownTests : PulumiTest
     public async Task Name_ThatTheStackLacks_IsRefusedUnlessAnEarlierRunMayHaveDeletedIt()
     {
         pulumi.State = Recorded.Text(17, "state");
-        using var stack = await ClusterStack.OpenAsync(new(SystemClock.Instance, null, Clients), Settings, false, Progress, default);
+        using var stack = await ClusterStack.OpenAsync(new(SystemClock.Instance, Clients), Settings, false, Progress, default);
 
         await Assert.ThrowsAsync<InputException>(() => new Teardown(stack, ["es-z9-data"], Progress).PlanAsync(default));
         Assert.Empty((await new Teardown(stack, ["es-z9-data"], Progress) { AreNamesChecked = true }.PlanAsync(default)).Deleted);

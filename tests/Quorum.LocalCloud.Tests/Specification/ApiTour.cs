@@ -51,7 +51,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CreateIndexAsync("books", 1, 2, default));
         await Call(() => Client.WaitAsync("wait_for_status=green", Minute, default, "books"));
         await Call(() => Client.CreateDocumentAsync("books", "1", """{"title":"one"}""", default));
-        await Call(() => Client.BulkCreateAsync("books", [new("1", "{}"), new("2", "{}")], refresh: true, default));
+        await Call(() => Client.BulkCreateAsync("books", [new("1", "{}"), new("2", "{}")], default, refresh: true));
         await Call(() => Client.RefreshAsync("books", default));
         await Call(() => Client.GetDocumentAsync("books", "1", default));
         await Call(() => Client.GetDocumentAsync("books", "none", default));

@@ -57,5 +57,5 @@ public sealed class BalancerZoneExitTests : GuardScenario
     private QuorumSettings SettingsWith(InfraConfig infra) => Context.Settings with { Infra = infra };
 
     private Task<ClusterStack> OpenAsync() => ClusterStack.OpenAsync(
-        new(Lab.Clock, null, () => StackClients.Of(Context.Aws)), Context.Settings, canWrite: false, Lab.SilentProgress, Lab.Cancellation);
+        new(Lab.Clock, () => StackClients.Of(Context.Aws)), Context.Settings, canWrite: false, Lab.SilentProgress, Lab.Cancellation);
 }

@@ -110,7 +110,7 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
         await backend.SaveAsync(new(deployed.Graph with { Resources = [subnet, balancer, .. others] }, []));
 
         var clients = StackClients.Of(Context.Aws) with { Ec2 = ec2, CreateSignedClient = BalancerApi, CreateWriteClient = RecordAsync };
-        var access = new StackAccess(Lab.Clock, null, () => clients);
+        var access = new StackAccess(Lab.Clock, () => clients);
         return await ClusterStack.OpenAsync(access, Context.Settings, canWrite: true, Lab.SilentProgress, Lab.Cancellation);
 
         async Task<HttpClient> RecordAsync(string service)

@@ -217,7 +217,7 @@ public sealed class StackGuardTests : GuardScenario
 
     private Task<ClusterStack> OpenAsync(QuorumSettings settings, StackClients? clients = null)
     {
-        var access = new StackAccess(Lab.Clock, null, () => clients ?? StackClients.Of(Context.Aws));
+        var access = new StackAccess(Lab.Clock, () => clients ?? StackClients.Of(Context.Aws));
         return ClusterStack.OpenAsync(access, settings, canWrite: true, Lab.SilentProgress, Lab.Cancellation);
     }
 

@@ -58,6 +58,8 @@ internal sealed class Packages(string root)
                 root, "msbuild", "workshop/Template", "-restore", "-t:Pack", "-v:q", "-p:NoBuild=true", $"-p:PackageVersion={version}",
                 $"-p:LastRelease={baselineRelease}", $"-p:TemplateFolder={scratch}/template", $"-p:NuspecOutputPath={scratch}/",
                 $"-p:PackageOutputPath={scratch}/packages");
+            ApiDocumentation.AddTo(Path.Combine(scratch, "packages"), version);
+
             Directory.CreateDirectory(feed);
             foreach (var package in Directory.GetFiles(Path.Combine(scratch, "packages")))
                 File.Move(package, Path.Combine(feed, Path.GetFileName(package)), overwrite: true);

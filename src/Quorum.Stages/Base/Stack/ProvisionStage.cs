@@ -22,8 +22,7 @@ internal delegate Task<QuorumSettings> StackKeeping(InfraOutputs? present, Cance
 /// Makes the infrastructure match the Pulumi program in <c>infra/</c>. It repairs the Pulumi state, previews the changes, checks that they
 /// are safe, and updates the stack if anything differs.
 /// </summary>
-internal sealed class ProvisionStage(
-    IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null, StackKeeping? keep = null)
+internal sealed class ProvisionStage(IClock? clock = null, PlanCheck? check = null, StackKeeping? keep = null)
 {
     public const string Name = "ProvisionInfra";
 
@@ -52,7 +51,7 @@ internal sealed class ProvisionStage(
     /// <summary>Reads from SSM which Quorum version last updated the stack. Releases before 1.3.0 do not record their version.</summary>
     internal Func<CancellationToken, Task<string?>>? ReadRecordedRelease { get; init; }
 
-    private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients) { SharesExport = true };
+    private StackAccess Access => new(clock ?? SystemClock.Instance, Clients) { SharesExport = true };
 
     /// <exception cref="StageException">A safety check refused the plan, or provisioning failed.</exception>
     public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)

@@ -36,9 +36,8 @@ internal sealed record StackClients(
 }
 
 /// <summary>The dependencies that a stage needs to open a stack.</summary>
-/// <param name="Handler">The HTTP handler for the embedded AWS's <c>/_quorum/</c> endpoints, or null for the default.</param>
 /// <param name="Clients">The caller's AWS clients. If null, the stack creates its own.</param>
-internal sealed record StackAccess(IClock Clock, HttpMessageHandler? Handler, Func<StackClients>? Clients)
+internal sealed record StackAccess(IClock Clock, Func<StackClients>? Clients)
 {
     /// <summary>
     /// True if read-only callers share one cached export of the Pulumi state for the run. If false, Pulumi exports the state each time the
@@ -51,6 +50,5 @@ internal sealed record StackAccess(IClock Clock, HttpMessageHandler? Handler, Fu
             ? new PulumiEngine(settings, canWrite, progress, Clock)
             : new EmbeddedEngine(settings, canWrite, EmbeddedAccountOf(settings), Clock);
 
-    public EmbeddedAccount EmbeddedAccountOf(QuorumSettings settings) =>
-        new(settings, Handler is null ? new LocalAccessKey(settings.LocalKeyFile).Client() : new(Handler, disposeHandler: false));
+    public EmbeddedAccount EmbeddedAccountOf(QuorumSettings settings) => new(settings, new LocalAccessKey(settings.LocalKeyFile).Client());
 }

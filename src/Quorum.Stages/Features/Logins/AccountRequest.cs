@@ -25,12 +25,8 @@ internal sealed partial record AccountRequest(
     internal ApiKeySetting? KeySetting { get; init; }
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
-    public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null) =>
-        Read(kind, name, action, indices, permissions: null);
-
-    /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
-    internal static AccountRequest Read(
-        AccountKind kind, string? name, string? action, string? indices, string? permissions, string? key = null)
+    public static AccountRequest Read(
+        AccountKind kind, string? name, string? action, string? indices = null, string? permissions = null, string? key = null)
     {
         var problems = new List<InputProblem>();
 

@@ -33,7 +33,7 @@ internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Com
     {
         var context = run.Context;
         var settings = await context.StackSettingsAsync(run.Cancellation);
-        var access = new StackAccess(context.Clock, Handler: null, context.StackClients);
+        var access = new StackAccess(context.Clock, context.StackClients);
         using var stack = await ClusterStack.OpenAsync(access, settings, canWrite: true, run.Progress, run.Cancellation);
         await stack.RepairAsync(run.Cancellation);
 
@@ -100,7 +100,7 @@ internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Com
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var context = run.Context;
-        var stage = new DestroyStage(new(context.Clock, Handler: null, context.StackClients));
+        var stage = new DestroyStage(new(context.Clock, context.StackClients));
         var (plan, stack, readError) = await stage.PreviewAsync(run.Settings, DataToDelete, run.Cancellation);
         if (stack is not null) new StackLog(run.Progress).ReportPlan(Teardown.StepsOf(stack, plan), "would");
         if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))

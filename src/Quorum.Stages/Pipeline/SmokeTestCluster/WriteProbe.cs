@@ -87,7 +87,7 @@ internal sealed class WriteProbe(ElasticsearchClient client, IClock clock)
     {
         try
         {
-            return await client.BulkCreateAsync(index, documents, refresh: true, cancellation);
+            return await client.BulkCreateAsync(index, documents, cancellation, refresh: true);
         }
         catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
         {

@@ -19,7 +19,7 @@ public sealed class EmbeddedEngineTests : LabScenario
     public async Task Engine_InTheRecordedLifeOfAStack_RespondsAsPulumiDid()
     {
         await Lab.MustAsync("LocalUp");
-        using var engine = new StackAccess(Lab.Clock, null, null).EngineOf(Lab.Settings, canWrite: true, Lab.SilentProgress);
+        using var engine = new StackAccess(Lab.Clock, null).EngineOf(Lab.Settings, canWrite: true, Lab.SilentProgress);
         await engine.ConfigureAsync(Lab.Settings.Infra, default);
         var refused = Lab.World.Get<Provider>().RefusedResources;
         var state = StackState.Missing;

@@ -75,7 +75,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
         await Lab.MustAsync("Plan");
         Assert.Equal(commit, await context.Records.ReadAsync(RecordName.DeployedCommit, Lab.Cancellation));
 
-        await Lab.MustAsync("Restart --slot-to-restart es-a1");
+        Assert.Contains("the nodes were rolled back", await DeployAsync(() => Team.SetRetention(days: 390)));
         Assert.Equal("none", await context.Records.ReadAsync(RecordName.DeployedCommit, Lab.Cancellation));
         if (isKilledBetweenTheWrites) await RepeatTheFirstWriteWithoutTheSecondAsync();
 

@@ -25,15 +25,6 @@ internal sealed class Vocabulary(params string[] lists)
     /// <summary>The dynamic cluster and index settings, excluding the settings of x-pack and the modules.</summary>
     public static readonly Vocabulary DynamicSettings = new(Load("dynamic"));
 
-    /// <summary>The field types, including those of Elastic's own plugins.</summary>
-    public static readonly Vocabulary FieldTypes = new(
-        "aggregate_metric_double alias annotated_text binary boolean byte completion constant_keyword counted_keyword",
-        "date date_nanos date_range dense_vector double double_range flattened float float_range geo_point geo_shape",
-        "half_float histogram icu_collation_keyword integer integer_range ip ip_range join keyword long long_range",
-        "match_only_text murmur3 nested object passthrough percolator point rank_feature rank_features rank_vectors",
-        "scaled_float search_as_you_type semantic_text shape short sparse_vector text token_count unsigned_long",
-        "version wildcard");
-
     private readonly string[] _names = [.. lists.SelectMany(list => list.Split(' '))];
 
     public bool Contains(string name) => Array.Exists(_names, known => Matches(known, name));

@@ -49,11 +49,9 @@ internal sealed partial record RestoreRequest(
         string? indices = null,
         string? features = null,
         string? prefix = null,
-        string? from = null) => Read(snapshot, indices, features, prefix, from, before: null, replaces: false);
-
-    /// <inheritdoc cref="Read(string, string, string, string, string)"/>
-    internal static RestoreRequest Read(
-        string? snapshot, string? indices, string? features, string? prefix, string? from, string? before, bool replaces)
+        string? from = null,
+        string? before = null,
+        bool replaces = false)
     {
         // Without --restore-indices, --restore-replace selects all indices ("*"). An empty list would mean a full restore, which would also
         // overwrite this cluster's settings and policies.

@@ -117,12 +117,8 @@ internal sealed partial class ElasticsearchClient
 
     /// <summary>Creates many documents.</summary>
     /// <returns>For each its id, and why it was refused; null when it was not.</returns>
-    public Task<IReadOnlyList<(string Id, string? Refusal)>> BulkCreateAsync(
-        string index, IEnumerable<KeyValuePair<string, string>> documents, CancellationToken cancellation) =>
-        BulkCreateAsync(index, documents, refresh: false, cancellation);
-
-    internal async Task<IReadOnlyList<(string Id, string? Refusal)>> BulkCreateAsync(
-        string index, IEnumerable<KeyValuePair<string, string>> documents, bool refresh, CancellationToken cancellation)
+    public async Task<IReadOnlyList<(string Id, string? Refusal)>> BulkCreateAsync(
+        string index, IEnumerable<KeyValuePair<string, string>> documents, CancellationToken cancellation, bool refresh = false)
     {
         var lines = documents.Select(document =>
             $"{new JsonObject { ["create"] = new JsonObject { ["_id"] = document.Key } }.ToJsonString()}\n{document.Value}\n");
