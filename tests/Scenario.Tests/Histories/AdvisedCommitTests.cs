@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Quorum.Base.Clients.Changes;
+using Quorum.Base.Running;
 using Quorum.Scenarios.Outages;
 
 namespace Quorum.Scenarios.Histories;
@@ -40,6 +42,8 @@ public sealed class AdvisedCommitTests : LabScenario
     public async Task Advice_AfterANewReleaseHasProvisioned_NeverSwitchesToTheOlderOne(string? release)
     {
         Team.RewriteRecord(text => RecordWithRelease(release, text));
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        if (release is null) await context.Records.WriteAsync(RecordName.DeployedCommit, Team.Head, Lab.Cancellation);
         var updateCommit = await Team.PushAsync();
         await Lab.MustAsync("ProvisionInfra");
         await Team.PushAsync();

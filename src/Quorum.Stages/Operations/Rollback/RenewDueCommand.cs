@@ -56,10 +56,7 @@ internal sealed record RenewDueCommand : Command
         var unusable = CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.All(run.Settings))
             ?? ClusterDeclarations.FindRefusal(run.Settings);
         if (unusable is not null)
-        {
-            run.Progress.Warn($"no login was disabled, because this checkout cannot be deployed: {unusable.What}");
-            return [];
-        }
+            throw new StageException($"no login was disabled, because this checkout cannot be deployed: {unusable.What}", unusable.Remedy);
 
         var guard = new RemovalGuard(run.Context, confirm: null);
         return await guard.ApplyIntendedLoginsAsync(cluster, run.Progress, run.Cancellation, DisablesAPerson);

@@ -112,7 +112,7 @@ public sealed class RemovedPeopleTests : LabScenario
     [Theory]
     [InlineData("cluster/ilm/broken.json", "{")]
     [InlineData("images/elasticsearch/config/words.txt", "version https://git-lfs.github.com/spec/v1\noid sha256:#\nsize 12\n")]
-    public async Task RenewalJob_WithARefusedFolderOrAnIncompleteCheckout_RenewsAndChangesNoLogin(string file, string text)
+    public async Task RenewalJob_WithARefusedFolderOrAnIncompleteCheckout_RenewsAndFailsWithoutChangingALogin(string file, string text)
     {
         using var logins = await LabLogins.CreateAsync(Lab);
         await DeployAsync(Team);
@@ -124,8 +124,8 @@ public sealed class RemovedPeopleTests : LabScenario
 
         var job = await RunRenewalJobAsync();
 
-        Assert.True(job.Succeeded, job.Output);
-        Assert.Contains("no login was disabled", job.Output);
+        Assert.False(job.Succeeded, job.Output);
+        Assert.Matches("(?s)removed people may still log in.*no login was disabled", job.Output);
         Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
         Assert.Equal(["ada", "bob", "report", "shop"], await WorkingAsync(logins));
     }
