@@ -22,7 +22,8 @@ internal sealed record Manifest(
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
-        RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
     };
 
     public static bool IsIndex(string? mediaType) => mediaType is OciIndex or DockerList;

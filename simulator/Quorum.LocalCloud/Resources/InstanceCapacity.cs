@@ -15,8 +15,19 @@ internal sealed partial record InstanceCapacity(int Cpu, int MemoryMiB, bool Arm
 
     private static readonly Dictionary<string, int> SizeCpus = new()
     {
-        ["medium"] = 1, ["large"] = 2, ["xlarge"] = 4, ["2xlarge"] = 8, ["3xlarge"] = 12, ["4xlarge"] = 16, ["6xlarge"] = 24,
-        ["8xlarge"] = 32, ["9xlarge"] = 36, ["12xlarge"] = 48, ["16xlarge"] = 64, ["18xlarge"] = 72, ["24xlarge"] = 96,
+        ["medium"] = 1,
+        ["large"] = 2,
+        ["xlarge"] = 4,
+        ["2xlarge"] = 8,
+        ["3xlarge"] = 12,
+        ["4xlarge"] = 16,
+        ["6xlarge"] = 24,
+        ["8xlarge"] = 32,
+        ["9xlarge"] = 36,
+        ["12xlarge"] = 48,
+        ["16xlarge"] = 64,
+        ["18xlarge"] = 72,
+        ["24xlarge"] = 96,
     };
 
     /// <summary>GiB of memory per vCPU, by family class letter.</summary>
@@ -25,7 +36,11 @@ internal sealed partial record InstanceCapacity(int Cpu, int MemoryMiB, bool Arm
     /// <summary>CPUs and MiB of the burstable types: t3 and t4g.</summary>
     private static readonly Dictionary<string, (int Cpus, int MiB)> Burstable = new()
     {
-        ["micro"] = (2, 904), ["small"] = (2, 1884), ["medium"] = (2, 3884), ["large"] = (2, 7810), ["xlarge"] = (4, 15729),
+        ["micro"] = (2, 904),
+        ["small"] = (2, 1884),
+        ["medium"] = (2, 3884),
+        ["large"] = (2, 7810),
+        ["xlarge"] = (4, 15729),
     };
 
     /// <summary>Null for a type this table does not know.</summary>

@@ -20,7 +20,8 @@ public sealed class AccessKeyTests
         await File.WriteAllTextAsync(guessed, $"aws_access_key_id = local\naws_secret_access_key = {guessedSecret}\n");
         using var http = guessedSecret is null ? new HttpClient() : new LocalAccessKey(guessed).Client(Graphs.Region);
         using var request = new HttpRequestMessage(
-            HttpMethod.Post, new Uri(cloud.Host.Address, path)) { Content = new StringContent("{}") };
+            HttpMethod.Post, new Uri(cloud.Host.Address, path))
+        { Content = new StringContent("{}") };
         if (target.Length > 0) request.Headers.Add("X-Amz-Target", target);
 
         using var answer = await http.SendAsync(request);

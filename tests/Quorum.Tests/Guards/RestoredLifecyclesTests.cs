@@ -6,7 +6,6 @@ using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Operations.Restore.Lifecycles;
-using Spectre.Console;
 
 namespace Quorum.Tests.Guards;
 

@@ -52,7 +52,7 @@ public sealed class DrillGuardTests : LabScenario
             var client = new ElasticsearchClient(http, [node.BaseAddress!], clock: Lab.Clock);
             var drill = new RestoreComparison(client, snapshots, snapshots.Goal, Lab.Clock);
             var results = await drill.RunAllAsync(null, allowsEmptyCluster: false, Lab.SilentProgress, Lab.Cancellation);
-        return results[0];
+            return results[0];
 
             Task ChangeAsync(string index) =>
                 index.StartsWith(RestoreComparison.Prefix, StringComparison.Ordinal) ? changeRestored(index) : changeOriginal();

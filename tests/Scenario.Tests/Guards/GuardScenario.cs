@@ -3,7 +3,6 @@ using Quorum.Base.Cluster.Security;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Foundation;
-using Spectre.Console;
 
 namespace Quorum.Scenarios.Guards;
 

@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Rollout;
 using Quorum.Rollout.Reporting;
 
 namespace Quorum.Base.Running;

@@ -15,7 +15,6 @@ using Quorum.Features.Status;
 using Quorum.Foundation;
 using Quorum.Operations.Roll;
 using Quorum.Operations.Rollback;
-using Quorum.Rollout;
 using Quorum.Rollout.Planning;
 using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Rules;

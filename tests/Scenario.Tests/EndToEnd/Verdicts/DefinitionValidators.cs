@@ -7,8 +7,8 @@ using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Simulation;
 using Quorum.Foundation;
 using Quorum.Rollout;
-using stages::Quorum.Features.Images.Config;
 using stages::Quorum.Base.Input.Values;
+using stages::Quorum.Features.Images.Config;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Verdicts;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Quorum.Base.Clients.Elasticsearch.Client;
 
 namespace Quorum.Base.Clients.Elasticsearch;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Internet;
 using Quorum.Base.Cluster;
