@@ -4,6 +4,6 @@
 set -euo pipefail
 : "${WHAT:?}" "${ENVIRONMENT:?}" "${VARIABLE:?}"
 
-text="The environment '$ENVIRONMENT' has no variable $VARIABLE. To set it up, read section 6 of ./build.sh Docs getting-to-aws"
+text="The environment '$ENVIRONMENT' has no variable $VARIABLE. To set it up, read ./build.sh Docs getting-to-aws"
 echo "::notice title=$WHAT skipped::$text"
 printf '## ⏭️ %s skipped\n\n%s\n' "$WHAT" "$text" >>"${GITHUB_STEP_SUMMARY:-/dev/null}"

@@ -12,8 +12,9 @@ public interface IDestroy : ILocalCloud
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter(
-        "Destroy, Curl, Deploy, Rollback, RestoreData, MoveIn, WipeSlot: set this to the cluster's name to confirm a risky action. "
-        + "Destroy and Rollback then skip their prompt. Curl requires it for every write. "
+        "Destroy, Curl, Deploy, Rollback, RestoreData, MoveIn, WipeSlot, Bootstrap: "
+        + "set this to the cluster's name to confirm a risky action. "
+        + "Bootstrap, Destroy and Rollback then skip their prompt. Curl requires it for every write. "
         + "The other targets ask for it when they would discard data or undo a deployed change")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 

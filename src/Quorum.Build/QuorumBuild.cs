@@ -30,6 +30,12 @@ public abstract class QuorumBuild
     // The following targets are declared in the class, not in an interface, because a team may have private targets with the same names.
     // Nuke refuses a private target that has the same name as an interface's target.
 
+    /// <summary>Prepares an AWS account and a profile for the first deployment.</summary>
+    public Target Bootstrap => _ => _
+        .Description("Creates the bucket and key for Pulumi's state, and fills in the profile; "
+            + "for a cluster that exists, only prints the commands that set GitHub's variables")
+        .Executes(() => Session.RunAsync(Session.Commands.Bootstrap));
+
     /// <summary>Updates the repository's files after <c>QuorumVersion</c> has changed.</summary>
     public Target Update => _ => _
         .Description(

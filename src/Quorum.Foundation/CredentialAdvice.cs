@@ -11,13 +11,21 @@ internal static class CredentialAdvice
     /// <summary>
     /// The SDK cannot use the session of <c>aws login</c> itself, but it can ask the AWS CLI for that session's credentials.
     /// </summary>
-    public static Remedy ForAwsLogin => $"after {ShellCommand.Of("aws login")}, add a profile that renews itself: {AddProfile}\n"
+    public static Remedy ForAwsLogin => $"after {Login}, add a profile that renews itself: {AddProfile.Then(SetRegion)}\n"
         + $"then select that profile: {SelectProfile}";
+
+    /// <summary>The CLI refuses to log in to a profile with a credential process, so the command must name the other profile.</summary>
+    public static ShellCommand Login => ShellCommand.Of($"aws login --profile default --region {Region}");
 
     /// <summary>Exported credentials take precedence over every profile, so they must be unset first.</summary>
     public static Remedy ForExportedCredentials => $"exported credentials hide your AWS profile, so unset them: {UnsetVariables}";
 
-    private static ShellCommand Export => ShellCommand.Of("aws configure export-credentials --profile default");
+    private static string Region => Invocation.Current?.Region ?? "REGION";
+
+    // A session can be renewed only in the region of its login. Without --region, an older CLI would take Pulumi's AWS_REGION.
+    private static ShellCommand Export => ShellCommand.Of($"aws configure export-credentials --profile default --region {Region}");
+
+    private static ShellCommand SetRegion => ShellCommand.Of($"aws configure set region {Region} --profile {Profile}");
 
     private static ShellCommand AddProfile =>
         ShellCommand.Of("aws configure set credential_process").With(string.Join(' ', Export.Words), "--profile", Profile);

@@ -42,6 +42,9 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> targets, 
     /// <summary>The shell in which the user will paste suggested commands.</summary>
     public ShellSyntax Shell { get; set; } = ShellSyntax.Posix;
 
+    /// <summary>The cluster's AWS region, for suggested commands of the AWS CLI.</summary>
+    public string? Region { get; init; }
+
     public SuggestedCommands SuggestedCommands { get; } = new();
 
     public string Format(Advice advice)

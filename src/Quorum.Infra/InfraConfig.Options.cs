@@ -62,7 +62,7 @@ public sealed partial record InfraConfig
     public int MasterVolumeSize { get; init; } = 20;
 
     [Option(
-        "the slots' AMI; defaults to [the AMI in `infra/ami.lock.json`](../getting-started/getting-to-aws.md#8-amis) if one is pinned, "
+        "the slots' AMI; defaults to [the AMI in `infra/ami.lock.json`](../getting-started/getting-to-aws.md#amis) if one is pinned, "
             + "otherwise to the AMI that AWS recommends for ECS. "
             + "Tag your own AMI with `quorum:cluster` = the cluster's name, so that GitHub's deploy role can launch it",
         Example = "ami-0123456789abcdef0")]
@@ -134,7 +134,7 @@ public sealed partial record InfraConfig
 
     [Option(
         "the bastion's AMI; defaults to the slots' AMI. If the bastion has a different processor architecture, "
-            + "it uses [the ECS-optimised AMI](../getting-started/getting-to-aws.md#8-amis) for that architecture",
+            + "it uses [the ECS-optimised AMI](../getting-started/getting-to-aws.md#amis) for that architecture",
         Example = "ami-0123456789abcdef1")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string BastionAmiId { get; init; } = "";
@@ -328,7 +328,7 @@ public sealed partial record InfraConfig
 
     [Option(
         "the GitHub repository that may deploy, as `owner@owner-id/repository@repository-id` "
-            + "([how to find the ids](../getting-started/getting-to-aws.md#4-the-profile)); if empty, GitHub gets no access",
+            + "([how to find the ids](../getting-started/company-account.md#without-bootstrap)); if empty, GitHub gets no access",
         Example = "octo-org@1234/search@9012")]
     public string GitHubRepository { get; init; } = "";
 
@@ -345,7 +345,7 @@ public sealed partial record InfraConfig
     public bool CreateGitHubProvider { get; init; } = true;
 
     [Option(
-        "[where Pulumi keeps its state](../getting-started/getting-to-aws.md#4-the-profile); "
+        "[where Pulumi keeps its state](../getting-started/company-account.md#without-bootstrap); "
         + "defaults to the backend chosen by `pulumi login`. "
             + "If you specify an S3 bucket, the IAM roles for GitHub Actions get access to this cluster's state there",
         Example = "s3://state/search")]

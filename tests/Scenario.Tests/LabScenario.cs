@@ -20,7 +20,7 @@ public abstract class LabScenario : IAsyncLifetime
         Lab = await Lab.OpenAsync(fromNothing?.Shape ?? Shape, mode);
     }
 
-    public ValueTask DisposeAsync() => Lab?.DisposeAsync() ?? default;
+    public virtual ValueTask DisposeAsync() => Lab?.DisposeAsync() ?? default;
 }
 
 /// <summary>Marks a scenario that begins before the first deployment.</summary>

@@ -31,6 +31,10 @@ internal sealed partial class AccountRules(World world, Graph graph)
     {
         if (NetworkInterfaces.FindInterfaceUsing(resource, graph) is { } interfaceId)
             yield return $"DependencyViolation: {interfaceId} still uses it";
+        if (resource.Type == GraphRoles.PolicyType && UserOf(resource, "permissionsBoundary", "policyArn") is { } policyUser)
+            yield return $"DeleteConflict: {policyUser.Name} still uses the policy";
+        if (resource.Type == ResourceTypes.Vpc && PartOf(resource) is { } part)
+            yield return $"DependencyViolation: the VPC still has {part.Name}";
         if (resource.Type == ResourceTypes.Subnet && FargateServiceUsing(resource) is { } fargateService)
             yield return $"DependencyViolation: a task of the service {fargateService.Name} still uses it";
         if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
@@ -55,6 +59,14 @@ internal sealed partial class AccountRules(World world, Graph graph)
         if (graph.OfType(resource.Type).Any(other => other.Text(input) == name && other.Stack != resource.Stack))
             yield return $"AlreadyExists: {name} already exists";
     }
+
+    /// <summary>Returns a resource that has the policy's ARN in one of these inputs.</summary>
+    private GraphResource? UserOf(GraphResource policy, params string[] inputs) => graph.Resources.FirstOrDefault(user =>
+        inputs.Any(input => user.Text(input)?.EndsWith($"/{policy.AwsName}", StringComparison.Ordinal) == true));
+
+    /// <summary>Returns a resource that must be deleted before its VPC. All VPCs have one ID, so only the VPC's stack counts.</summary>
+    private GraphResource? PartOf(GraphResource vpc) => graph.StackContaining(vpc).Resources
+        .FirstOrDefault(part => ResourceTypes.PartsOfAVpc.Contains(part.Type) && part.Text("vpcId") == vpc.Id);
 
     /// <summary>Returns a Fargate service that may have a task in the subnet. Fargate can choose any subnet of a service.</summary>
     private EcsService? FargateServiceUsing(GraphResource subnet)

@@ -28,6 +28,9 @@ internal static class ApplyArea
         world.Set(store);
         world.Set<IAppliedTags>(store);
         world.State.Add(store);
+        var direct = new DirectResources(world);
+        world.Set(direct);
+        world.State.Add(direct);
         var provider = new Provider(world, store);
         world.Set(provider);
 

@@ -15,8 +15,9 @@ internal static class BucketArea
 
     public static void Map(World world, AwsOperations operations)
     {
-        // None of a cluster's IAM roles is allowed to call these operations.
-        operations.AddService(RestCall.S3, "s3", _ => null);
+        var setup = new BucketSetupCalls(world.Get<DirectResources>());
+        operations.AddService(RestCall.S3, "s3", BucketSetupCalls.RightsOf);
+        setup.Map(operations);
         operations.Add(RestCall.S3, "ListObjectVersions", call =>
         {
             var versions = KeysOf(world, BucketOf(call)).Take(PageSize)
@@ -26,7 +27,8 @@ internal static class BucketArea
         operations.Add(RestCall.S3, "DeleteObjects", Delete);
 
         // The embedded AWS rejects unsigned requests, so public access to every bucket is already blocked.
-        operations.Add(RestCall.S3, "PutPublicAccessBlock", call => new XElement("Bucket", BucketOf(call)));
+        operations.Add(RestCall.S3, "PutPublicAccessBlock", call =>
+            new XElement("Bucket", IsOfAStack(call) ? BucketOf(call) : setup.BucketOf(call).Name));
     }
 
     public static IEnumerable<string> KeysOf(World world, string bucket)
@@ -53,9 +55,11 @@ internal static class BucketArea
     private static string BucketOf(AwsRequest call)
     {
         var name = call.Required(RestCall.Path);
-        var exists = call.World.Get<ResourceStore>().Graph.OfType(ResourceTypes.Bucket).Any(bucket => bucket.Text("bucket") == name);
-        return exists ? name : throw new AwsException("NoSuchBucket", $"The bucket {name} does not exist", NotFound);
+        return IsOfAStack(call) ? name : throw new AwsException("NoSuchBucket", $"The bucket {name} does not exist", NotFound);
     }
+
+    private static bool IsOfAStack(AwsRequest call) =>
+        call.World.Get<ResourceStore>().Graph.OfType(ResourceTypes.Bucket).Any(bucket => bucket.Text("bucket") == call.Text(RestCall.Path));
 
     private static string FolderOf(World world, string bucket) => Path.Combine(world.Folder, World.Buckets, Uri.EscapeDataString(bucket));
 }

@@ -9,6 +9,9 @@ internal sealed class DeniedTypes
     /// <summary>The types for which the policy denies only the deletion.</summary>
     public HashSet<string> Deletions { get; } = [];
 
+    /// <summary>Single actions that the policy denies, such as <c>s3:CreateBucket</c>.</summary>
+    public HashSet<string> Actions { get; } = [];
+
     public bool Denies(string verb, string type) => All.Contains(type) || (verb == "Delete" && Deletions.Contains(type));
 
     /// <summary>Returns the provider's error. The action's name is derived from the type, so it only resembles the real one.</summary>

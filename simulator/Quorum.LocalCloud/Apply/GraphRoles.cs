@@ -6,9 +6,10 @@ namespace Quorum.LocalCloud.Apply;
 internal static class GraphRoles
 {
     private const string
-        RoleType = "aws:iam/role:Role", InlineType = "aws:iam/rolePolicy:RolePolicy", PolicyType = "aws:iam/policy:Policy",
+        RoleType = "aws:iam/role:Role", InlineType = "aws:iam/rolePolicy:RolePolicy",
         AttachmentType = "aws:iam/rolePolicyAttachment:RolePolicyAttachment", ProfileType = "aws:iam/instanceProfile:InstanceProfile";
 
+    public const string PolicyType = "aws:iam/policy:Policy";
     public const string ProviderType = "aws:iam/openIdConnectProvider:OpenIdConnectProvider";
 
     public static readonly IReadOnlyList<string> Types = [RoleType, InlineType, PolicyType, AttachmentType, ProfileType, ProviderType];

@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Handles IAM's call that reads an OpenID Connect provider.</summary>
+/// <summary>Handles IAM's calls that read an OpenID Connect provider or a role.</summary>
 internal static class IdentityProviderCalls
 {
     public const string GetOperation = "GetOpenIDConnectProvider";
@@ -11,7 +11,13 @@ internal static class IdentityProviderCalls
 
     public static void Map(ResourceStore store, AwsOperations operations)
     {
-        operations.AddService(AwsXml.Iam, "iam", call => [new($"iam:{call.Operation}", call.Required(ArnField))]);
+        operations.AddService(AwsXml.Iam, "iam", call => [new($"iam:{call.Operation}", call.Text(ArnField) ?? Right.Any)]);
+        operations.Add(AwsXml.Iam, "GetRole", call =>
+        {
+            var role = call.World.Get<Iam.RoleStore>().Find(call.Required("RoleName"))
+                ?? throw new AwsException("NoSuchEntity", $"The role with name {call.Text("RoleName")} cannot be found.", 404);
+            return new { Role = new { RoleName = role.Name, role.Path, role.Arn } };
+        });
         operations.Add(AwsXml.Iam, GetOperation, call =>
         {
             var issuer = call.Required(ArnField).Split(":oidc-provider/")[^1];

@@ -14,7 +14,6 @@ internal sealed class LookupArea(ResourceStore store)
     /// <summary>An input that a rehearsal sets on a KMS key to schedule the key's deletion. Pulumi programs never set it.</summary>
     public const string KeyStateInput = "keyState";
 
-    private const string KmsTargetPrefix = "TrentService";
     private const string RouteTableAssociation = "aws:ec2/routeTableAssociation:RouteTableAssociation";
     private const string RouteTable = "aws:ec2/routeTable:RouteTable";
     private const string Ingress = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
@@ -43,7 +42,7 @@ internal sealed class LookupArea(ResourceStore store)
         area.MapNetwork(operations);
         operations.Add(AwsXml.Ec2, "DescribeNetworkInterfaces", call => NetworkInterfaces.Describe(call, world.Get<ResourceStore>().Graph));
         area.MapBalancing(world, operations);
-        area.MapKeys(operations);
+        new KeyCalls(world.Get<ResourceStore>(), world.Get<DirectResources>()).Map(operations);
         IdentityProviderCalls.Map(world.Get<ResourceStore>(), operations);
         new ZoneCalls(world).Map(operations);
     }
@@ -141,19 +140,5 @@ internal sealed class LookupArea(ResourceStore store)
             throw AwsException.NotModelled($"{call.Operation} without exactly one name");
 
         return All(type).FirstOrDefault(each => each.AwsName == $"{name}") ?? throw new AwsException(notFoundCode, $"{name} was not found");
-    }
-
-    private void MapKeys(AwsOperations operations)
-    {
-        operations.AddService(KmsTargetPrefix, "kms", call =>
-            [new($"kms:{call.Operation}", call.Text("KeyId") is ['a', 'r', 'n', ':', ..] arn ? arn : Right.Any)]);
-        operations.Add(KmsTargetPrefix, "ListKeys", _ => new { Keys = All(ResourceTypes.KmsKey).Select(key => new { KeyId = key.Id }) });
-        operations.Add(KmsTargetPrefix, "DescribeKey", call =>
-        {
-            var key = store.Graph.ById(ResourceTypes.KmsKey, call.Required("KeyId").Split('/')[^1])
-                ?? throw new AwsException("NotFoundException", "The key does not exist");
-            var state = key.Text(KeyStateInput) ?? "Enabled";
-            return new { KeyMetadata = new { KeyId = key.Id, Description = key.Text("description"), KeyState = state } };
-        });
     }
 }

@@ -20,7 +20,14 @@ internal static class ResourceTypes
     public const string TargetGroup = "aws:lb/targetGroup:TargetGroup";
     public const string LaunchTemplate = "aws:ec2/launchTemplate:LaunchTemplate";
     public const string Volume = "aws:ebs/volume:Volume";
+    public const string Vpc = "aws:ec2/vpc:Vpc";
     public const string HostedZone = "aws:route53/zone:Zone";
+
+    /// <summary>The resource types that keep EC2 from deleting their VPC.</summary>
+    public static readonly HashSet<string> PartsOfAVpc =
+    [
+        Subnet, Endpoint, "aws:ec2/internetGateway:InternetGateway", "aws:ec2/routeTable:RouteTable", "aws:ec2/securityGroup:SecurityGroup",
+    ];
 
     /// <summary>The resource types that affect the behaviour of the embedded AWS. Other types are only recorded.</summary>
     public static readonly HashSet<string> SimulatedTypes =

@@ -100,6 +100,12 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         // Anyone may call GetCallerIdentity.
         if (action != "sts:GetCallerIdentity") sessions?.Require(request, rights);
 
+        if (rights?.FirstOrDefault(right => world.Find<Provider>()?.Denied.Actions.Contains(right.Action) == true) is { } denied)
+        {
+            var code = target is RestCall.S3 or AwsXml.Iam ? "AccessDenied" : "AccessDeniedException";
+            throw new AwsException(code, DeniedTypes.Reason(denied.Action), StatusCodes.Status403Forbidden);
+        }
+
         if (world.Find<Provider>()?.Denied.DeniesLookup(action) == true)
             throw new AwsException("AccessDenied", DeniedTypes.Reason(action), StatusCodes.Status403Forbidden);
         if (world.Find<Provider>()?.CompanyPolicy?.Check(request).ToList() is [_, ..] lacks)

@@ -32,6 +32,7 @@ internal static class AwsXml
     /// <param name="answer">Members of the result; a list becomes <c>item</c> elements for EC2, and else <c>member</c> elements.</param>
     public static byte[] Answer(string version, string action, string requestId, object? answer)
     {
+        if (answer is byte[] body) return body;
         if (answer is XElement whole) return Bytes(whole);
 
         XNamespace name = version switch

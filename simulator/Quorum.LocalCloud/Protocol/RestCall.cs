@@ -12,6 +12,9 @@ internal static class RestCall
     /// <summary>The field names under which the request's path and body are added to its query parameters.</summary>
     public const string Path = "(path)", BodyField = "(content)";
 
+    /// <summary>The header with the account that the caller expects to own the bucket. It is added to the fields under this name.</summary>
+    public const string ExpectedOwner = "x-amz-expected-bucket-owner";
+
     /// <returns>The service that the request is signed for, or null if it is neither S3 nor Route 53.</returns>
     public static string? ServiceOf(HttpRequest request)
     {
@@ -30,6 +33,10 @@ internal static class RestCall
         "GET" when request.Query.ContainsKey("versions") => "ListObjectVersions",
         "POST" when request.Query.ContainsKey("delete") => "DeleteObjects",
         "PUT" when request.Query.ContainsKey("publicAccessBlock") => "PutPublicAccessBlock",
+        "GET" or "PUT" when request.Query.ContainsKey("policy") => $"{VerbOf(request)}BucketPolicy",
+        "GET" or "PUT" when request.Query.ContainsKey("versioning") => $"{VerbOf(request)}BucketVersioning",
+        "GET" when request.Path == "/" => "ListBuckets",
+        "PUT" when request.Query.Count == 0 && !request.Path.Value!.Trim('/').Contains('/') => "CreateBucket",
         _ => $"{request.Method} {request.Path}",
     };
 
@@ -38,6 +45,9 @@ internal static class RestCall
         var fields = AwsXml.Read(request.Query.ToDictionary());
         fields[Path] = request.Path.Value!.Trim('/');
         fields[BodyField] = Encoding.UTF8.GetString(body);
+        fields[ExpectedOwner] = request.Headers[ExpectedOwner].FirstOrDefault();
         return fields;
     }
+
+    private static string VerbOf(HttpRequest request) => request.Method == "GET" ? "Get" : "Put";
 }

@@ -13,7 +13,7 @@ internal static partial class TagLimits
     public static List<(string Key, string Value)> TagsOf(JsonNode taggedObject) => (taggedObject["tags"] ?? taggedObject["Tags"]) switch
     {
         JsonObject map => [.. map.Select(tag => (tag.Key, $"{tag.Value}"))],
-        JsonArray list => [.. list.Select(tag => ($"{tag!["key"] ?? tag["Key"]}", $"{tag["value"] ?? tag["Value"]}"))],
+        JsonArray list => [.. list.Select(tag => ($"{tag!["key"] ?? tag["Key"] ?? tag["TagKey"]}", ValueOf(tag)))],
         _ => [],
     };
 
@@ -25,6 +25,8 @@ internal static partial class TagLimits
 
         return tags.Where(IsInvalid).Select(tag => $"The tag '{tag.Key}' is not valid.").FirstOrDefault();
     }
+
+    private static string ValueOf(JsonNode tag) => $"{tag["value"] ?? tag["Value"] ?? tag["TagValue"]}";
 
     private static bool IsInvalid((string Key, string Value) tag) =>
         tag.Key.Length is 0 or > MaxKeyLength

@@ -1,6 +1,7 @@
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Alarms;
+using Quorum.Features.Bootstrap;
 using Quorum.Features.Certificates;
 using Quorum.Features.Declarations;
 using Quorum.Features.History;
@@ -187,6 +188,8 @@ internal sealed class TargetCommands(BuildInput input)
     public DestroyCommand Destroy => new(
         DeleteData: Consent(nameof(IDestroy.DeleteData)),
         Confirm: Consent(nameof(IDestroy.Confirm)));
+
+    public BootstrapCommand Bootstrap => new(Confirm: Consent(nameof(IDestroy.Confirm))) { IsOnlyTarget = input.Targets is ["Bootstrap"] };
 
     public UpdateCommand Update => new(input.Root);
 

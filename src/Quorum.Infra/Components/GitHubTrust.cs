@@ -144,7 +144,7 @@ internal sealed class GitHubTrust : Part
         [$"repo:{Config.GitHubRepository}:{subject}", $"repo:{WithoutIds(Config.GitHubRepository)}:{subject}"];
 
     /// <summary>Turns <c>owner@1/name@2</c> into <c>owner/name</c>.</summary>
-    private static string WithoutIds(string repository)
+    internal static string WithoutIds(string repository)
     {
         var names = repository.Split('/').Select(part => part.Split('@')[0]);
         return string.Join('/', names);

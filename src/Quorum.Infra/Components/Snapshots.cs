@@ -102,7 +102,7 @@ internal sealed class Snapshots : Part
         }, After(publicAccessBlock));
     }
 
-    private static string TlsOnlyPolicy(string arn)
+    internal static string TlsOnlyPolicy(string arn)
     {
         var plainHttp = Policy.Allow("DenyPlainHttp", "s3:*", [arn, $"{arn}/*"],
             ("Bool", "aws:SecureTransport", ["false"]));

@@ -3,7 +3,7 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The permissions for Pulumi's state bucket and for the KMS key that encrypts the state's secrets. Both are created manually before the
+/// The permissions for Pulumi's state bucket and for the KMS key that encrypts the state's secrets. Both are created before the
 /// first deployment, and several stacks may share them. A role can access only this stack's objects, so that staging's workflow cannot
 /// overwrite production's state.
 /// </summary>
@@ -58,7 +58,7 @@ internal sealed class StatePermissions(InfraConfig config, string stack)
 
     /// <summary>Returns the name and region in a URL such as <c>s3://my-state?region=eu-west-1</c>.</summary>
     /// <returns>Null if the URL does not begin with the given scheme.</returns>
-    private static (string Name, string Region)? Parse(InfraConfig config, string url, string scheme)
+    public static (string Name, string Region)? Parse(InfraConfig config, string url, string scheme)
     {
         if (!url.StartsWith(scheme, StringComparison.Ordinal)) return null;
 

@@ -38,12 +38,19 @@ internal static partial class InfraConfigValidator
             $"a key in {config.Region}, because the KMS key must be in the same region as the cluster's volumes");
     }
 
+    /// <summary>No bucket or key can have one of the manual's placeholders in its name, so no existing cluster is refused.</summary>
+    private static IEnumerable<Rule> Placeholders(InfraConfig config) =>
+        from option in config.ToKeys()
+        where option.Key is "stateBackend" or "secretsProvider" or "kmsKey"
+        let isPlaceholder = Matches(option.Value, @"^s3://YOUR-STATE\b|(//|key/)KEY-ID\b")
+        select new Rule(!isPlaceholder, option.Key, option.Value, "the name of your own bucket or key, not the manual's placeholder");
+
     private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
     {
         var boundary = config.PermissionsBoundary;
         var isArn = Matches(boundary, PolicyArnPattern);
         yield return new(
-            !isArn || PartOf(boundary, ArnAccountIndex) == "aws" || PartOf(boundary, ArnAccountIndex) == config.AccountId,
+            !isArn || config.AccountId == "" || new[] { "aws", config.AccountId }.Contains(PartOf(boundary, ArnAccountIndex)),
             "permissionsBoundary", boundary,
             $"a policy in account {config.AccountId}, or an AWS-managed policy");
     }

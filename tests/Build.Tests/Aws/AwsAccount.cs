@@ -104,6 +104,11 @@ internal sealed partial class AwsAccount : IAsyncDisposable
         var parameters = JsonNode.Parse(File.ReadAllText(copy.At(file)))!;
         (parameters["DeployAccount"], parameters["DeployRegion"], parameters["InfraOptions"]) = (Id, Region, $"{InfraOptions};gitHubEnvironment={profile}{Quick}");
         copy.Write(file, parameters.ToJsonString());
+        PinBaseImage(copy);
+    }
+
+    public static void PinBaseImage(RepositoryCopy copy)
+    {
         const string locked = "images/elasticsearch/base.lock.json";
         copy.Write(locked, NoDigest().Replace(File.ReadAllText(copy.At(locked)), $"\"digest\": \"{BaseDigest}\""));
     }

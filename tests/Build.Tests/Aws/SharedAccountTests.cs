@@ -1,13 +1,11 @@
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 
 namespace Build.Tests.Aws;
 
 /// <summary>
-/// Deploys staging and prod into one account, with the profiles from the AWS guide. Each run has only its caller's permissions.
+/// Deploys staging and prod into one account, with profiles that Bootstrap fills in. Each run has only its caller's permissions.
 /// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
-public sealed partial class SharedAccountTests
+public sealed class SharedAccountTests
 {
     private static readonly (string Profile, string Environment, int Slots)[] Clusters =
         [("staging", "staging", 3), ("prod", "production", 6)];
@@ -17,10 +15,12 @@ public sealed partial class SharedAccountTests
     {
         await using var account = await AwsAccount.StartAsync();
         await using var copy = new RepositoryCopy();
+        AwsAccount.PinBaseImage(copy);
+        copy.Configure(("InfraOptions", $"gitHubRepository={AwsAccount.Repository};natGateways=one{AwsAccount.Quick}"));
         foreach (var (profile, _, _) in Clusters)
         {
-            AwsAccount.SetUp(copy, profile);
-            ApplyGuideOptions(copy, profile);
+            await RunSuccessfullyAsync(
+                account.Administrator, "Bootstrap", profile, "--deploy-region", AwsAccount.Region, "--confirm", $"quorum-{profile}");
             await RunSuccessfullyAsync(account.Administrator, "Deploy", profile);
         }
 
@@ -52,21 +52,4 @@ public sealed partial class SharedAccountTests
     }
 
     private static string RoleOf(string profile, string job) => $"quorum-{profile}-{AwsAccount.Region}-{job}";
-
-    private static void ApplyGuideOptions(RepositoryCopy copy, string profile)
-    {
-        var guide = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-started", "getting-to-aws.md"));
-        var file = $".nuke/parameters.{profile}.json";
-        var options = OptionsPattern().Match(guide, guide.IndexOf($"In `{file}`:", StringComparison.Ordinal)).Groups[1].Value
-            .Replace("OWNER@OWNER-ID/NAME@ID", AwsAccount.Repository, StringComparison.Ordinal)
-            .Replace("YOUR-STATE/OWNER/NAME", "quorum-state/octo-org/octo-repo", StringComparison.Ordinal);
-        var parameters = JsonNode.Parse(File.ReadAllText(copy.At(file)))!;
-        var pairs = JsonNode.Parse(options)!.AsObject().Select(option => $"{option.Key}={option.Value}");
-        if (profile == "prod") parameters["RepositoryName"] = "quorum-prod/elasticsearch";
-        parameters["InfraOptions"] = string.Join(';', pairs) + AwsAccount.Quick;
-        copy.Write(file, parameters.ToJsonString());
-    }
-
-    [GeneratedRegex("\"InfraOptions\": ({[^}]*})")]
-    private static partial Regex OptionsPattern();
 }

@@ -27,7 +27,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
             "Curl", "Export", "RefreshInstances", "Rollback", "RotateSecrets", "Smoke", "RestoreData", "WipeSlot",
             "StartSlots", "MoveIn", "RenewCertificates", "RenewDue", "Restart", "Keystore",
         ];
-        var others = DryRunTests.Changing().Except(["LocalUp", "LocalDown", .. clusters, .. DryRunTests.Pinning]).ToArray();
+        var others = DryRunTests.Changing().Except(["Bootstrap", "LocalUp", "LocalDown", .. clusters, .. DryRunTests.Pinning]).ToArray();
         // What needs a cluster says that there is none yet.
         foreach (var target in clusters)
             Assert.Contains(

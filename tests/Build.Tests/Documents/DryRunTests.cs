@@ -24,8 +24,11 @@ public sealed class DryRunTests(Ward ward)
     /// <summary>Any file can be the value.</summary>
     internal static readonly string[] ASecret = ["--keystore-setting", "s3.client.other.secret_key", "--keystore-file", Lab.ConfigFile];
 
-    /// <summary>One run plays these. Curl would take its output, and after one deployment the others have nothing to tell.</summary>
-    private static readonly string[] Telling = [.. Changing().Except([.. Pinning, "Curl", "MoveIn", "Rollback", "WipeSlot"])];
+    /// <summary>
+    /// One run plays these. Bootstrap runs only alone, Curl would take the run's output, and after one deployment the others have nothing
+    /// to tell.
+    /// </summary>
+    private static readonly string[] Telling = [.. Changing().Except([.. Pinning, "Bootstrap", "Curl", "MoveIn", "Rollback", "WipeSlot"])];
 
     [Fact]
     public async Task DryRun_WhereNothingRuns_TellsWhatWouldBeMade()
@@ -52,6 +55,7 @@ public sealed class DryRunTests(Ward ward)
         var write = await RunAsync("Curl", "/books", "--curl-method", "PUT", "--curl-as", "elastic");
         Assert.Contains("PUT /books", write.All, StringComparison.Ordinal);
         await RunAsync([.. Pinning, .. registry.Arguments]);
+        await RunAsync("Bootstrap");
         var skipping = await RunAsync("Deploy", "--skip", "SmokeTestCluster");
         var rollback = await TellAsync("Rollback");
         Assert.Contains("There is nothing to roll back", rollback.All, StringComparison.Ordinal);

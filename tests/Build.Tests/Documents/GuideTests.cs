@@ -1,88 +1,139 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Build.Tests.Aws;
 using Build.Tests.Workflows;
 
 namespace Build.Tests.Documents;
 
 /// <summary>
-/// docs/getting-started/getting-to-aws.md, followed from top to bottom on an empty machine: each line is run as it is written. The AWS
-/// CLI reads its own; the other programs have doubles that know what there is already.
+/// Follows docs/getting-started/getting-to-aws.md word for word, with the real build and the real workflows. The account is an embedded
+/// AWS. Pulumi, gh, GitHub and the browser's part of <c>aws login</c> are doubles.
 /// </summary>
-[Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class GuideTests
 {
-    private const string Ruleset = "Rulesets", PushToMain = "git push origin main";
+    private const string Guide = "docs/getting-started/getting-to-aws.md", PushToMain = "git push origin main";
 
-    private static readonly Dictionary<string, string> OfTheReader = new()
+    [Theory]
+    [InlineData("Staging", 12)]
+    [InlineData("Production", 6)]
+    public void Section_HasFewStepsOfOneBlockEach(string section, int limit)
     {
-        ["YOUR-STATE"] = "octo-state",
-        ["KEY-ID"] = "1234abcd-12ab-34cd-56ef-1234567890ab",
-        ["OWNER-ID"] = "11",
-        ["OWNER"] = "octo",
-        ["NAME@ID"] = "quorum@22",
-        ["NAME"] = "quorum",
-    };
+        var steps = StepsOf(section);
+
+        Assert.InRange(steps.Count, 1, limit);
+        Assert.All(steps, step => Assert.InRange(Block().Count(step), 0, 1));
+        Assert.Equal(Block().Count(new Page($"{Guide}#{section}").Text), steps.Sum(step => Block().Count(step)));
+    }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "40")]
     public async Task Guide_FollowedToTheEnd_DeploysStagingThenProductionByPushes()
     {
-        using var repository = await PlayedRepository.CreateAsync();
+        Assert.SkipWhen(ProcessRun.OnPath("aws") is null, "The AWS CLI is not on PATH.");
+        await using var account = await AwsAccount.StartAsync();
+        await using var registry = new BaseRegistry();
+        using var repository = await PlayedRepository.CreateAsync(account);
         using var desk = await repository.DeskAsync();
-        var person = new JsonObject { ["GIT_AUTHOR_NAME"] = "o", ["GIT_COMMITTER_NAME"] = "o", ["EMAIL"] = "o@example.org" };
-        var (profile, pushes) = ("", new List<string>());
-        var isProtected = false;
-        foreach (var line in Lines())
-        {
-            Assert.False(isProtected && line == PushToMain, $"the ruleset demands a pull request, so GitHub refuses: {line}");
-            if (line == Ruleset) isProtected = true;
-            else if (line.StartsWith('"')) desk.Configure(profile, line);
-            else if (line.StartsWith(".nuke/", StringComparison.Ordinal)) profile = line;
-            else
-            {
-                var (outcome, _, said) = await desk.RunAsync(line, person.DeepClone().AsObject());
-                Assert.True(outcome == "success", $"{line}\n{said}");
-            }
+        var person = await PrepareAsync(desk, account, registry);
+        var (printed, isProtected, pushes) = ("", false, new List<string>());
+        var environments = new List<string>();
 
-            var merges = line.StartsWith("gh pr merge", StringComparison.Ordinal);
-            if (merges) await MergeAsync(desk);
-            if (!merges && line != PushToMain) continue;
-            await repository.PlayAsync("deploy.yml");
-            pushes.Add(
-                string.Join(
-                    ' ',
-                    repository.Calls.Where(call => call.StartsWith("Deploy", StringComparison.Ordinal))
-                        .Select(call => call.Split(' ')[2])));
-            foreach (var deployed in pushes[^1].Split(' '))
-                Assert.Contains("stateBackend", await repository.ReadAsync($".nuke/parameters.{deployed}.json"), StringComparison.Ordinal);
-            Assert.Contains("sha256:", await repository.ReadAsync("images/elasticsearch/base.lock.json"), StringComparison.Ordinal);
+        foreach (var (section, cluster) in new[] { ("Staging", "quorum-staging"), ("Production", "quorum-prod") })
+        {
+            // The variable stands for the reply to Bootstrap's question.
+            person["CONFIRM"] = cluster;
+            foreach (var step in StepsOf(section)) await FollowAsync(step);
         }
 
-        Assert.Equal(["staging", "staging prod"], pushes);
+        Assert.Equal(["staging", "staging production"], pushes);
         Assert.True(isProtected);
+
+        async Task FollowAsync(string step)
+        {
+            var block = step.Contains("Paste the block") ? string.Join('\n', Variables().Matches(printed)) : Block().Match(step).Value;
+            isProtected |= step.Contains("→ Rulesets");
+            environments.AddRange(NewEnvironment().Matches(step).Select(match => match.Groups[1].Value));
+            if (block == "") return;
+
+            Assert.False(isProtected && block.Contains(PushToMain), "the ruleset demands a pull request");
+            Assert.Empty(Regex.Matches(block, @"--env (\S+)").Select(match => match.Groups[1].Value).Except(environments));
+            printed = await RunAsync(desk, $". ~/shell\n{block}\nexport -p | grep AWS_PROFILE >~/shell", person);
+
+            // GitHub merges what was pushed to the branch, and not what the desk has.
+            var merges = block.Contains("gh pr merge");
+            if (merges) await RunAsync(desk, "git push origin '@{upstream}:refs/heads/main'", person);
+            if (merges || block.Contains(PushToMain)) pushes.Add(await DeployedByAsync(repository));
+        }
     }
 
-    /// <summary>GitHub merges what was pushed to the branch, and not what the desk has.</summary>
-    private static async Task MergeAsync(PlayedRunner desk)
+    private static List<string> StepsOf(string section) =>
+        [.. Step().Matches(new Page($"{Guide}#{section}").Text).Select(step => step.Value)];
+
+    /// <summary>Gives the desk what the guide's reader has, and returns that person's variables. They hold no credentials.</summary>
+    private static async Task<JsonObject> PrepareAsync(PlayedRunner desk, AwsAccount account, BaseRegistry registry)
     {
-        var (outcome, _, said) = await desk.RunAsync("git push origin '@{upstream}:refs/heads/main'", []);
-        Assert.True(outcome == "success", said);
+        var administrator = account.Administrator;
+        var session = new JsonObject
+        {
+            ["Version"] = 1,
+            ["AccessKeyId"] = administrator["AWS_ACCESS_KEY_ID"],
+            ["SecretAccessKey"] = administrator["AWS_SECRET_ACCESS_KEY"],
+        };
+        var person = new JsonObject
+        {
+            ["AWS_ENDPOINT_URL"] = account.Endpoint,
+            ["AWS_EC2_METADATA_DISABLED"] = "true",
+            ["LOCAL_RUNTIME"] = "simulated",
+            ["NO_PROXY"] = "127.0.0.1",
+            ["PATH"] = $"{desk.Programs}{Path.PathSeparator}{administrator["PATH"]}",
+            ["PLAYED_SESSION"] = session.ToJsonString(),
+            ["GITHUB_ACTIONS"] = "",
+            ["GIT_AUTHOR_NAME"] = "o",
+            ["GIT_COMMITTER_NAME"] = "o",
+            ["EMAIL"] = "o@example.org",
+        };
+
+        // A new repository has one NAT gateway in staging. The base image is on loopback, and a load balancer would only add waits.
+        const string common = ".nuke/parameters.json";
+        desk.Configure(".nuke/parameters.staging.json", """ "InfraOptions": { "natGateways": "one" }""");
+        desk.Configure(common, """ "InfraOptions": { "loadBalancer": false }""");
+        desk.Configure(common, $"\"ElasticsearchVersion\": \"{registry.Arguments[1]}\", \"BaseImage\": \"{registry.Arguments[3]}\"");
+        await RunAsync(desk, """
+            git commit -qm 'Start the cluster' .nuke
+            git config "url.$(git config remote.origin.url).insteadOf" https://github.com/octo-org/octo-repo
+            git remote set-url origin https://github.com/octo-org/octo-repo
+            touch ~/shell
+            """, person);
+        return person;
     }
 
-    /// <summary>Code lines, the files that the text names in front of them, and the step that protects main.</summary>
-    private static IEnumerable<string> Lines()
+    /// <summary>Plays the workflow of a push, and returns the environments that it has deployed.</summary>
+    private static async Task<string> DeployedByAsync(PlayedRepository repository)
     {
-        var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-started", "getting-to-aws.md"));
-        foreach (var (placeholder, value) in OfTheReader) text = text.Replace(placeholder, value, StringComparison.Ordinal);
-        text = Options().Replace(text, options => options.Value.ReplaceLineEndings(" "));
-        return Line()
-            .Matches(text)
-            .Select(match => match.Groups["file"].Success ? match.Groups["file"].Value : match.Groups["code"].Value)
-            .Where(line => line.Length > 0);
+        var jobs = await repository.PlayAsync("deploy.yml");
+        Assert.All(jobs, job => Assert.True(job.Result != "failure", $"{job.Name}: {string.Join('\n', job.Steps)}"));
+        var deployments = jobs.Where(job => job.Steps.Any(step => step.What.Contains("build.sh Deploy") && step.Outcome == "success"));
+        return string.Join(' ', deployments.Select(job => job.Name.Split(' ')[0]));
     }
 
-    [GeneratedRegex(@"(?m)^In `(?<file>\.nuke/[^`]+)`:|^ {4,}(?<code>\S.*?)(\s+# .*)?$|→ (?<code>" + Ruleset + ")")]
-    private static partial Regex Line();
+    private static async Task<string> RunAsync(PlayedRunner desk, string commands, JsonObject variables)
+    {
+        var (outcome, _, said) = await desk.RunAsync(commands, variables.DeepClone().AsObject());
+        TestContext.Current.TestOutputHelper!.WriteLine($"$ {commands}\n{said}");
+        Assert.True(outcome == "success", $"{commands}\n{said}");
+        return said;
+    }
 
-    [GeneratedRegex("\"InfraOptions\": {[^}]*}")]
-    private static partial Regex Options();
+    [GeneratedRegex(@"(?m)^\d+\. .*\n(( .*)?\n)*")]
+    private static partial Regex Step();
+
+    [GeneratedRegex(@"(?<=\n\n)( {4,}\S.*\n)+")]
+    private static partial Regex Block();
+
+    [GeneratedRegex("(?m)^gh variable set .*$")]
+    private static partial Regex Variables();
+
+    [GeneratedRegex(@"[Cc]reate the environment `(\w+)`")]
+    private static partial Regex NewEnvironment();
 }

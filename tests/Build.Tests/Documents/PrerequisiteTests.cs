@@ -14,7 +14,7 @@ public sealed class PrerequisiteTests
     public void Tools_OfTheGuide_AreAllThatItsCommandsRun()
     {
         var programs = Regex.Matches(new Page(Guide).Text, "(?m)^ {4,}([a-z]+) ").Select(match => match.Groups[1].Value).ToList();
-        var toolsSection = new Page($"{Guide}#1. Tools").Text;
+        var toolsSection = new Page($"{Guide}#Staging").Text.Split("\n2. ")[0];
 
         var missing = programs.Append("session-manager-plugin").Except(PreinstalledTools)
             .Where(program => !Regex.IsMatch(toolsSection, $@"\b{program}\b", RegexOptions.IgnoreCase));

@@ -32,6 +32,9 @@ internal sealed partial class PlayedRunner(
 
     public string Workspace => _folder.At("workspace");
 
+    /// <summary>The folder with the doubles of programs.</summary>
+    public string Programs => _folder.At("bin");
+
     /// <summary>What all steps have written into their summaries.</summary>
     public string Summary => File.Exists(_folder.At("summary")) ? File.ReadAllText(_folder.At("summary")) : "";
 
@@ -128,8 +131,6 @@ internal sealed partial class PlayedRunner(
             Smoke*) [ ! -f '{{outside}}/room' ] || cat '{{outside}}/room' >>"$GITHUB_OUTPUT" ;;
             PinBaseImage) sed -i 's/"digest": null/"digest": "sha256:0"/' images/elasticsearch/base.lock.json ;;
             Pack*) mkdir -p artifacts/packages && touch "artifacts/packages/Quorum.Build.${3#v}${QUORUM_PACKAGES#real}.nupkg" ;;
-            'Deploy --profile '*--dry-run) ;;
-            'Deploy --profile '*) touch "{{outside}}/stack-$3" ;;
             esac
             [ "${QUORUM_WORKFLOW_DISABLES_PEOPLE:-}" != true ] || touch "{{outside}}/disables-people-$3"
             [ ! -f "{{outside}}/held-back-$3" ] || echo held-back=true >>"$GITHUB_OUTPUT"
@@ -164,28 +165,26 @@ internal sealed partial class PlayedRunner(
             echo "gh $*" >>'{{outside}}/calls'
             [ "$1 $2" != 'issue list' ] || cat '{{outside}}/issues' 2>/dev/null || echo '[]'
             [ "$1 $2" != 'variable set' ] || echo "$5 $3 $7" >>'{{outside}}/variables'
+            [ "$1 $2" != 'api repos/octo-org/octo-repo' ] ||
+              echo '{ "id": 5678, "name": "octo-repo", "owner": { "login": "octo-org", "id": 1234 }, "permissions": { "push": true } }'
             """);
 
-        // The real one reads the command, and reaches nobody.
-        if (ProcessRun.OnPath("aws") is { } aws)
-            Double("bin/aws", $"""
-                [ "$1" != configure ] || AWS_CONFIG_FILE="$HOME/.aws/config" exec '{aws}' "$@"
-                AWS_MAX_ATTEMPTS=1 '{aws}' "$@" --no-sign-request --endpoint-url http://127.0.0.1:1 2>&1 |
-                  tee /dev/stderr | grep -q 'Could not connect to the endpoint'
-                """);
+        // A login has no browser, and its session is in a variable. The real CLI writes the profiles, and reaches nobody.
+        Double("bin/aws", $"""
+            case "$1 $2" in
+            'login --profile') [ "$3" = default ] && echo "$5" >"$HOME/login-region" ;;
+            'configure export-credentials') [ "$6" = "$(cat "$HOME/login-region")" ] && echo "$PLAYED_SESSION" ;;
+            'configure set') AWS_CONFIG_FILE="$HOME/.aws/config" exec '{ProcessRun.OnPath("aws")}' "$@" ;;
+            *) exit 1 ;;
+            esac
+            """);
         return "";
     }
 
     private string InstallPulumi(JsonObject with)
     {
         if (!File.Exists(Path.Combine(Workspace, with["pulumi-version-file"]!.ToString()))) return "no such version file";
-        if (account is not null) return "";
-        // Only a stack that was deployed has outputs.
-        Double("bin/pulumi", $$"""
-            [ "$1" != login ] || exit 0
-            [ -e "{{outside}}/stack-$6" ] || { echo "error: no stack named '$6' found" >&2; exit 6; }
-            echo "arn:aws:iam::123456789012:role/$6-$7"
-            """);
+        if (account is null) Double("bin/pulumi", "exit 0");
         return "";
     }
 

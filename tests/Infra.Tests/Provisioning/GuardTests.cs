@@ -125,9 +125,13 @@ public sealed class GuardTests
     }
 
     [Fact]
-    public void CommandCheck_NotOnThePath_SaysHowToInstallIt() =>
-        Assert.Contains(
-            "docs/install", Assert.Throws<StageException>(() => PulumiCommandCheck.ThrowIfMissing("/nowhere")).Remedy.ToString());
+    public void CommandCheck_NotOnThePath_SaysHowToInstallItAndNamesNoTarget()
+    {
+        var missing = Assert.Throws<StageException>(() => PulumiCommandCheck.ThrowIfMissing("/nowhere"));
+
+        Assert.Contains("docs/install", missing.Remedy.ToString());
+        Assert.DoesNotContain("ProvisionInfra", missing.Message);
+    }
 
     [Fact]
     public async Task DestroyPlan_NothingNamed_KeepsVolumesBucketAndKeyWithAllTheyNeed()

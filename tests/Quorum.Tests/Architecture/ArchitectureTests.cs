@@ -8,7 +8,7 @@ public sealed class ArchitectureTests
     [
         .. Floor("Base", "Input Clients Running Stack Cluster"),
         .. Floor("Features", "Images Logins Inspection Alarms Snapshots Kibana Declarations Local Secrets Certificates Capacity"),
-        .. Floor("Features", "Smoke Status Verification History Documentation Updates"),
+        .. Floor("Features", "Smoke Status Verification History Documentation Updates Bootstrap"),
         .. Floor("Operations", "Roll Rollback Rotation Restore Moving Drills Destroying"),
         .. Floor("Pipeline", "Plan BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster"),
         .. Floor("Hosting", "Reports Runner"),

@@ -78,7 +78,7 @@ internal static class MissingAccess
         return Remedy.Join(
         [
             hasExported ? CredentialAdvice.ForExportedCredentials : Remedy.None,
-            $"log in with {ShellCommand.Of("aws sso login")} or {ShellCommand.Of("aws login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID",
+            $"log in with {ShellCommand.Of("aws sso login")} or {CredentialAdvice.Login}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID",
             CredentialAdvice.ForAwsLogin,
             $"then: {Advice.Rerun}",
         ]);

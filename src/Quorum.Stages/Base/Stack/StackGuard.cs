@@ -29,11 +29,7 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
         var hasEcsCluster = state.Owner is { HasEcsCluster: true };
         if (state.Graph.OfType(AwsTypes.Group).Any() || (hasEcsCluster && stateLocation == _identity.StateLocation)) return;
 
-        var evidence = await AwsFailures.Explain(
-            $"Quorum could not check whether the cluster {settings.ClusterName} exists in AWS",
-            "ecs:Describe*, ecs:List*, ec2:DescribeVolumes",
-            async () => await EvidenceInEcsAsync(hasEcsCluster, cancellation)
-                ?? (state.Owner is null ? await EvidenceInVolumesAsync(cancellation) : null));
+        var evidence = await EvidenceAsync(state.Owner, cancellation);
         if (evidence is null) return;
 
         var locationText = stateLocation is null ? "is somewhere else" : $"was in the {stateLocation}";
@@ -41,6 +37,17 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
             $"The cluster {_identity.Cluster} exists, with {evidence}, but is not in the {_identity.StateLocation}. "
             + $"The cluster's Pulumi state {locationText}.");
     }
+
+    /// <summary>Returns true if the account has a trace of the cluster, even a switched-off one. Pulumi's state is not read.</summary>
+    public async Task<bool> ClusterExistsAsync(CancellationToken cancellation) =>
+        (await StackRecord.ReadAsync(clients.Ssm, settings, cancellation)).Home is not null
+        || await EvidenceAsync(owner: null, cancellation) is not null;
+
+    private Task<string?> EvidenceAsync(StackOwner? owner, CancellationToken cancellation) => AwsFailures.Explain(
+        $"Quorum could not check whether the cluster {settings.ClusterName} exists in AWS",
+        "ecs:Describe*, ecs:List*, ec2:DescribeVolumes",
+        async () => await EvidenceInEcsAsync(owner is { HasEcsCluster: true }, cancellation)
+            ?? (owner is null ? await EvidenceInVolumesAsync(cancellation) : null));
 
     // ECS continues to list a deleted cluster for a while, so check for services and instances instead of the name.
     private async Task<string?> EvidenceInEcsAsync(bool hasEcsCluster, CancellationToken cancellation)

@@ -112,7 +112,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
         else await stack.RecordStateLocationAsync(cancellation);
 
         var deletedCount = deleted.Count - _denied.ForgottenCount;
-        var forgotten = _denied.ForgottenCount == 0 ? "" : $", {_denied.ForgottenCount} left in AWS because their deletion is denied";
+        var forgotten = _denied.ForgottenCount == 0 ? "" : $", {_denied.ForgottenCount} left in AWS because their deletion is refused";
         var outcome = StageOutcome.Changed(
             DestroyStage.Name,
             $"{Words.Count(deletedCount, "resource")} deleted, {plan.KeptNames.Count} kept{forgotten}",

@@ -26,7 +26,7 @@ internal sealed class Manual(IEnumerable<ManualPage> pages)
         ("concepts", ["Deploy", "PushToEcr", "SmokeTestCluster"]),
         ("containers", ["LocalDown", "LocalUp"]),
         ("expired-certificate", ["RenewCertificates"]),
-        ("getting-to-aws", ["PinAmi"]),
+        ("getting-to-aws", ["Bootstrap", "PinAmi"]),
         ("history", ["RenewDue", "Rollback"]),
         ("image", ["BuildImage", "PinBaseImage"]),
         ("log-shippers", ["Shipper"]),

@@ -12,7 +12,7 @@ namespace Quorum.Features.Images;
 /// <summary>Pushes a built image to its repository, and verifies each digest with ECR.</summary>
 /// <param name="uri">The address of the repository.</param>
 internal sealed class ImageUpload(
-    CommandRun run, BuiltImage built, string uri, EcrRepository repository, OciRegistry registry, RegistryLogin login)
+    CommandRun run, BuiltImage built, string uri, EcrRepository repository, OciRegistry registry, RegistryLogin login, string baseImage)
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -52,11 +52,19 @@ internal sealed class ImageUpload(
     {
         if (engine is null) return await registry.PushAsync(built.Packed!, part, run.Cancellation);
 
-        if (await SavedImage.IsNeededAsync(engine, uri, run.Cancellation))
-            return await SavedImage.PushAsync(engine, part, uri, login, run.Progress, run.Cancellation);
+        try
+        {
+            if (await SavedImage.IsNeededAsync(engine, uri, run.Cancellation))
+                return await SavedImage.PushAsync(engine, part, uri, login, run.Progress, run.Cancellation);
 
-        var pusher = new ImagePusher(engine, login, run.Context.Clock);
-        return await pusher.PushAsync(part.Name, uri, part.Tag, run.Progress, run.Cancellation);
+            var pusher = new ImagePusher(engine, login, run.Context.Clock);
+            return await pusher.PushAsync(part.Name, uri, part.Tag, run.Progress, run.Cancellation);
+        }
+        catch (StageException failure) when (MissingLayers.Error.IsMatch(failure.Message))
+        {
+            string[] repositories = [part.Repository, uri, MissingLayers.RepositoryOf(baseImage)];
+            throw new StageException(failure.Message, await MissingLayers.RemedyAsync(engine, repositories, run.Cancellation), failure);
+        }
     }
 
     /// <returns>The digest of the multi-platform image index.</returns>

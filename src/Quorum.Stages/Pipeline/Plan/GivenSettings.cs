@@ -18,11 +18,13 @@ internal static class GivenSettings
     {
         try
         {
+            var isUnfinished = input.Targets is ["Bootstrap"] && !"local".Equals(input.Text("Cloud"), StringComparison.OrdinalIgnoreCase);
             var parsedSettings = SettingsReader.Read(
                 input.Root,
                 input.Profile,
-                name => TextOf(input, name),
-                settings => [.. UnknownNames(settings), .. GroupDefault.Refusals(settings.Infra, input)]);
+                name => isUnfinished ? TextBeforeBootstrap(input, name) : TextOf(input, name),
+                settings => [.. UnknownNames(settings), .. GroupDefault.Refusals(settings.Infra, input)],
+                needsAccount: !isUnfinished);
 
             parsedSettings = parsedSettings with { Origin = new(input, Read) };
             var profiles = input.Items(BuildShape.Profile);
@@ -98,6 +100,15 @@ internal static class GivenSettings
             + "A command without --profile changes the same local cluster, but without this file's values. "
             + $"Move the values to {ParameterFile.Common}, or give the file another profile name, such as parameters.dev.json";
     }
+
+    /// <summary>Accepts the empty values that Bootstrap fills in, and ignores the account of the embedded AWS if it is inherited.</summary>
+    private static string? TextBeforeBootstrap(BuildInput input, string name) => (name, TextOf(input, name)) switch
+    {
+        ("DeployAccount", SettingsValidator.LocalAccount) when input.Of(name).First().Place.Name == ParameterFile.Common => "",
+        ("RepositoryName", null or "") => $"{input.Text("ClusterName")}/elasticsearch",
+        (InfraOptions.Parameter, var text) => string.Join(';', InfraOptions.Pairs(text).Where(pair => pair.Split('=') is not [_, ""])),
+        var (_, text) => text,
+    };
 
     private static string? TextOf(BuildInput input, string name)
     {

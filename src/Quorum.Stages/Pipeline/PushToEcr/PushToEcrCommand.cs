@@ -70,7 +70,8 @@ internal sealed record PushToEcrCommand : Command
         var login = new RegistryLogin(ecr, run.Context.Clock);
         using var registry = new OciRegistry(uri, login) { Changes = run.Context.Aws.Changes };
         var existing = await repository.ImageAsync(built.Tag, run.Cancellation);
-        var image = existing ?? await new ImageUpload(run, built, uri, repository, registry, login).RunAsync(actionsTaken);
+        var upload = new ImageUpload(run, built, uri, repository, registry, login, settings.BaseImage);
+        var image = existing ?? await upload.RunAsync(actionsTaken);
         var digest = image.ImageDigest;
 
         var retention = new ImageRetention(ecr, settings.RepositoryName) { Cluster = settings.ClusterName };

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch;
@@ -110,6 +111,21 @@ public sealed class LostConnectionTests
         Assert.Equal(expected, explained.Message);
         Assert.StartsWith("log in", explained.Remedy.ToString(), StringComparison.Ordinal);
         Assert.Contains("aws configure export-credentials", explained.Remedy.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Session_ThatHasEnded_GetsTheLoginAndTheProfileOfTheGuide()
+    {
+        var guide = File.ReadAllText(Path.Combine(Features.Images.Repository.Root, "docs", "getting-started", "getting-to-aws.md"));
+        var commands = Regex.Matches(guide, @"(?m)^ +(aws .+?)( +#.*)?\r?$").Select(line => line.Groups[1].Value).ToList();
+        Invocation.Current = new("prod", ["Deploy"], []) { GetVariable = _ => null, Region = "eu-central-1" };
+
+        var expired = new AmazonServiceException("expired") { ErrorCode = "ExpiredToken" };
+        var remedy = $"{((StageException)LostConnection.Explain(expired, Local with { Cloud = CloudKind.Aws })).Remedy}";
+
+        Assert.Equal(3, commands.Count);
+        Assert.All(commands, command => Assert.Contains(command, remedy, StringComparison.Ordinal));
+        Assert.DoesNotMatch("aws login(?! --profile default)", remedy);
     }
 
     [Theory]

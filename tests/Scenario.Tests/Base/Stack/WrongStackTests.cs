@@ -13,9 +13,9 @@ namespace Quorum.Scenarios.Base.Stack;
 [NeedsProcess("Pulumi's CLI")]
 public sealed class WrongStackTests : LabScenario
 {
-    /// <summary>Targets that affect only the local machine and the checkout.</summary>
+    /// <summary>Targets that use neither the stack nor the cluster.</summary>
     private static readonly string[] LocalOnlyTargets =
-        ["BuildImage", "Docs", "LocalDown", "LocalUp", "NextPatch", "PinAmi", "PinBaseImage", "Update"];
+        ["Bootstrap", "BuildImage", "Docs", "LocalDown", "LocalUp", "NextPatch", "PinAmi", "PinBaseImage", "Update"];
 
     /// <summary>Targets whose dry run does not query AWS, and therefore needs no credentials.</summary>
     private static readonly string[] OfflineDryRunTargets =

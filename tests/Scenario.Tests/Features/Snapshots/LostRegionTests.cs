@@ -111,7 +111,7 @@ public sealed class LostRegionTests : LabScenario
 
         var page = new Page($"docs/runbooks/{Runbook}.md");
         lab.EditAsShownOn(page);
-        foreach (var command in (string[])["ProvisionInfra", "Verify", "Deploy"])
+        foreach (var command in (string[])["Bootstrap", "ProvisionInfra", "Verify", "Deploy"])
             await lab.MustAsync(page.Take($"./build.sh {command} --profile prod"));
 
         var listed = await lab.RunAsync(page.Take("./build.sh RestoreData --profile prod --restore-from backup"));

@@ -20,7 +20,7 @@ namespace Quorum.Base.Clients.Aws;
 // cached response would not show whether that role has permission to read.
 internal sealed partial class AwsClients
 {
-    // All of Quorum's calls to STS, S3, KMS and EC2 are safe to retry.
+    // All of Quorum's calls to STS, S3 and EC2 are safe to retry.
     private sealed class StsClient(AmazonSecurityTokenServiceConfig config, AwsClients aws) : AmazonSecurityTokenServiceClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
@@ -48,6 +48,7 @@ internal sealed partial class AwsClients
         {
             base.CustomizeRuntimePipeline(pipeline);
             PacedRetries.AddTo(pipeline, Config, rateLimiter);
+            SafeRetries.AddTo(pipeline);
         }
     }
 

@@ -9,10 +9,11 @@ internal static class Invocations
     public static Invocation Of(BuildInput input)
     {
         var profiles = input.Items(BuildShape.Profile);
-        return Of(profiles.Count > 1 ? string.Join('+', profiles) : input.Profile, [.. input.Overrides.Select(Masked)]);
+        var profile = profiles.Count > 1 ? string.Join('+', profiles) : input.Profile;
+        return Of(profile, input.Text("DeployRegion"), [.. input.Overrides.Select(Masked)]);
     }
 
-    private static Invocation Of(string profile, IReadOnlyList<GivenValue> values)
+    private static Invocation Of(string profile, string? region, IReadOnlyList<GivenValue> values)
     {
         var targets = values.FirstOrDefault(value => value.Parameter.Name == BuildShape.Target)?.Items ?? [];
         var repeated = values.Where(value => value.Parameter.Name != BuildShape.Target && IsRepeated(value)).ToList();
@@ -22,7 +23,7 @@ internal static class Invocations
 
         var withPairs = repeated.FindAll(value => value.Parameter.Name == InfraOptions.Parameter);
         var others = repeated.Except(positional).Except(withPairs);
-        return new(profile, [.. words], [.. others.Select(OptionOf), .. PairsOf(withPairs)]);
+        return new(profile, [.. words], [.. others.Select(OptionOf), .. PairsOf(withPairs)]) { Region = region };
     }
 
     private static GivenValue Masked(GivenValue value) => value.Parameter switch

@@ -46,14 +46,17 @@ internal static class LockFile
         _ => error.Message,
     };
 
+    public static void Write<T>(string root, string name, T content) =>
+        WriteText(root, name, JsonSerializer.Serialize(content, Json) + "\n");
+
     /// <summary>Written under another name and then renamed, so that a killed run never leaves half a file.</summary>
     /// <exception cref="StageException">It cannot be written; it is unchanged.</exception>
-    public static void Write<T>(string root, string name, T content)
+    public static void WriteText(string root, string name, string text)
     {
         var file = Path.Combine(root, name);
         try
         {
-            File.WriteAllText($"{file}.new", JsonSerializer.Serialize(content, Json) + "\n");
+            File.WriteAllText($"{file}.new", text);
             File.Move($"{file}.new", file, overwrite: true);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

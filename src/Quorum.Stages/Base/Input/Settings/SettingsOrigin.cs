@@ -20,6 +20,9 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
     /// <summary>Returns the value that the files give a parameter, whatever the run's options and variables say.</summary>
     public string? TextInFiles(string parameter) => input.FileValues.FirstOrDefault(value => value.Parameter.Name == parameter)?.Text;
 
+    /// <summary>Returns where a parameter's effective value is set, or null.</summary>
+    public InputPlace? PlaceOf(string parameter) => input.Of(parameter).FirstOrDefault()?.Place;
+
     /// <summary>Returns whether any source sets this key of InfraOptions, even if only to its default.</summary>
     public bool SetsOption(string key) => input.Of(InfraOptions.Parameter).Any(options => HasKey(options, key));
 
@@ -51,5 +54,5 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
     private static InputPlace? FileOf(GivenValue? value) => value?.Place is { IsFile: true } file ? file : null;
 
     private static bool HasKey(GivenValue options, string key) =>
-        InfraOptions.Pairs(options.Text).Any(pair => pair.StartsWith($"{key}=", StringComparison.Ordinal));
+        InfraOptions.Pairs(options.Text).Any(pair => pair.StartsWith($"{key}=", StringComparison.Ordinal) && pair != $"{key}=");
 }

@@ -8,9 +8,11 @@ internal static class SettingsReader
 {
     /// <param name="value">Returns a parameter's text by name; null when it is not set.</param>
     /// <param name="check">Performs the caller's additional validation.</param>
+    /// <param name="needsAccount">False if DeployAccount may be empty, because the command reads it from the credentials.</param>
     /// <exception cref="InputException">At least one value is missing or wrong; the message has a line for each.</exception>
     public static QuorumSettings Read(
-        string root, string profile, Func<string, string?> value, Func<QuorumSettings, IEnumerable<InputProblem>>? check = null)
+        string root, string profile, Func<string, string?> value, Func<QuorumSettings, IEnumerable<InputProblem>>? check = null,
+        bool needsAccount = true)
     {
         var problems = new List<InputProblem>();
         var settings = Activator.CreateInstance<QuorumSettings>() with
@@ -44,6 +46,7 @@ internal static class SettingsReader
                 || problems.All(reported => reported.Parameter != problem.Parameter))
                 problems.Add(problem);
         problems.AddRange(check?.Invoke(settings) ?? []);
+        if (!needsAccount) problems.RemoveAll(problem => problem is { Parameter: "DeployAccount", Value: "" });
         return problems.Count == 0 ? settings : throw new InputException(problems);
     }
 

@@ -9,7 +9,7 @@ namespace Quorum.Base.Input.Settings;
 /// <summary>Validates the pipeline's settings. The rules for infrastructure settings are in <see cref="InfraConfigValidator"/>.</summary>
 internal static class SettingsValidator
 {
-    private const string LocalAccount = "000000000000";
+    public const string LocalAccount = "000000000000";
 
     private const string VersionPattern = @"^[1-9][0-9]?(\.(0|[1-9][0-9]{0,2})){2}\z";
 

@@ -39,7 +39,11 @@ internal sealed class GitHubProviderCheck(
             + "The existing resource is not adopted into the stack, because other repositories may use it.",
         ExistingProviderRemedy);
 
-    private async Task<bool> IsForeignAsync()
+    private async Task<bool> IsForeignAsync() =>
+        await FindAsync() is { } provider && QueryCall.Find(provider, "Tags")?.Elements().Any(IsOurTag) != true;
+
+    /// <returns>Null if the account has no provider for GitHub.</returns>
+    public async Task<XElement?> FindAsync()
     {
         var arn = GitHubTrust.ProviderArn(settings.Infra);
         using var http = createSignedClient("iam");
@@ -47,12 +51,11 @@ internal sealed class GitHubProviderCheck(
             [new("Action", ApiAction), new("Version", "2010-05-08"), new("OpenIDConnectProviderArn", arn)]);
         try
         {
-            var provider = await QueryCall.PostAsync(http, form, "IAM", $"{ApiAction}Result", cancellation);
-            return QueryCall.Find(provider, "Tags")?.Elements().Any(IsOurTag) != true;
+            return await QueryCall.PostAsync(http, form, "IAM", $"{ApiAction}Result", cancellation);
         }
         catch (AmazonServiceException notFound) when (notFound.ErrorCode == "NoSuchEntity")
         {
-            return false;
+            return null;
         }
     }
 

@@ -20,7 +20,7 @@ internal static class PulumiCommandCheck
         string[] names = OperatingSystem.IsWindows() ? ["pulumi.exe", "pulumi.cmd"] : ["pulumi"];
         var folders = (path ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
         if (!folders.Any(folder => names.Any(name => File.Exists(Path.Combine(folder, name)))))
-            throw new StageException("ProvisionInfra needs the Pulumi CLI, and there is no pulumi on the PATH.", Remedy);
+            throw new StageException("Quorum needs the Pulumi CLI to read the cluster's stack, but no pulumi is on the PATH.", Remedy);
     }
 
     /// <param name="version">As printed by the CLI, e.g. <c>3.259.0</c> or <c>v3.259.0-alpha.1</c>.</param>

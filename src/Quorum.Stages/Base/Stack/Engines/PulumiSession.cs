@@ -104,7 +104,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
                 $"{InfraOptions.Parameter} does not set stateBackend, and you are not logged in to Pulumi Cloud.",
-                $"set \"stateBackend\" in InfraOptions, or log in with `pulumi login` "
+                $"set \"stateBackend\" in InfraOptions, as {Advice.To("Bootstrap")} does, or log in with `pulumi login` "
                 + $"(in GitHub Actions, set the secret PULUMI_ACCESS_TOKEN); see {Advice.Docs("getting-to-aws")}",
                 failed);
 

@@ -9,6 +9,9 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
 {
     private const string AskForActions = "ask the account's administrator to allow";
 
+    /// <summary>IAM's and EC2's errors for a resource that another one still uses.</summary>
+    private static readonly string[] InUseErrors = ["DeleteConflict", "DependencyViolation"];
+
     /// <summary>The resources whose creation failed. AWS may have created them anyway.</summary>
     public IReadOnlyList<GraphResource> FailedCreates { get; set; } = [];
 
@@ -44,8 +47,9 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     /// <summary>Returns true if one of the causes is an error of this resource.</summary>
     public virtual bool IsAbout(GraphResource resource) => FailedUrns.Contains(resource.Urn);
 
+    /// <summary>Returns the resources whose deletion AWS denied, or refused because another resource still uses them.</summary>
     public List<GraphResource> DeniedDeletionsIn(ResourceGraph stack) =>
-        [.. stack.Resources.IntersectBy(FailedDeletes, resource => resource.Urn).Where(WasDeniedFor)];
+        [.. stack.Resources.IntersectBy(FailedDeletes, resource => resource.Urn).Where(WasRefusedFor)];
 
     /// <summary>Returns the URNs of the failed deletions that may have taken effect. A denied one has not.</summary>
     public List<string> PossiblyDeletedIn(ResourceGraph stack) =>
@@ -78,8 +82,9 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
         bool Mentions(string text) => causes.Any(cause => cause.Contains(text, StringComparison.Ordinal));
     }
 
-    private bool WasDeniedFor(GraphResource resource) =>
-        Message.Split('\n').Any(cause => cause.Contains($" {resource.Name}: ", StringComparison.Ordinal) && IsDenial(cause));
+    private bool WasRefusedFor(GraphResource resource) => Message.Split('\n')
+        .Where(cause => cause.Contains($" {resource.Name}: ", StringComparison.Ordinal))
+        .Any(cause => IsDenial(cause) || InUseErrors.Any(cause.Contains));
 
     private static bool IsDenial(string error) => error.Contains("not authorized", StringComparison.Ordinal);
 

@@ -153,36 +153,7 @@ internal sealed class Lookup(
         var description = key.Text("description") ?? "";
         if (key.Text("tags", TaggedInstances.ClusterTag) != description.Split(' ')[^1]) return LookupResult.Unknown;
 
-        var ids = new List<string>();
-        string? marker = null;
-        do
-        {
-            var page = await kms().ListKeysAsync(new() { Marker = marker }, cancellation);
-            foreach (var id in (page.Keys ?? []).Select(each => each.KeyId))
-            {
-                if (await DescriptionAsync(id) == description) ids.Add(id);
-            }
-
-            marker = page.NextMarker;
-        }
-        while (marker is not null);
-
-        return new(ids);
-    }
-
-    /// <returns>The KMS key's description, or null if the key is pending deletion or access is denied. A denial is safe to ignore when
-    /// searching for the cluster's key, because that key's policy allows DescribeKey.</returns>
-    private async Task<string?> DescriptionAsync(string id)
-    {
-        try
-        {
-            var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;
-            return key.KeyState == KeyState.PendingDeletion ? null : key.Description;
-        }
-        catch (AmazonServiceException refused) when (refused.ErrorCode == "AccessDeniedException")
-        {
-            return null;
-        }
+        return new(await kms().KeysDescribedAsAsync(description, cancellation));
     }
 
     private async Task<List<XElement>> QueryEc2Async(string action, params (string Name, string Value)[] filters)

@@ -48,7 +48,8 @@ internal sealed class BasePinner(HttpClient http, IClock clock)
         }, cancellation);
     }
 
-    private async Task<StageOutcome> PinAsync(QuorumSettings settings, bool write, CancellationToken cancellation)
+    /// <summary>Pins one image, and leaves the pin of Kibana as it is.</summary>
+    public async Task<StageOutcome> PinAsync(QuorumSettings settings, bool write, CancellationToken cancellation)
     {
         const string stage = "PinBaseImage";
         var image = settings.BaseImage;

@@ -5,6 +5,7 @@ using Quorum.Base.Stack.Company;
 using Quorum.Base.Stack.Graph;
 using Quorum.Base.Stack.Pinning;
 using Quorum.Features.Verification;
+using Quorum.Foundation;
 using Quorum.Infra.Export;
 
 namespace Quorum.Pipeline.Plan.Guards;
@@ -25,6 +26,11 @@ internal static class AccountGuards
     public static async Task RequireOwnStackAsync(GuardedRun run)
     {
         var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);
+
+        // The placeholder is a valid folder, so a stack that is already there keeps it.
+        if (stack is { Resources: [] } && run.Settings.Infra.StateBackend.Contains("/OWNER/NAME", StringComparison.Ordinal))
+            throw new StageException("stateBackend has the manual's placeholder OWNER/NAME.", "replace it with a folder of your own");
+
         await run.Context.RequireCompatibleAccountAsync(stack, run.Progress, run.Cancellation);
         if (run.IsPreview || stack is null || stack.OfType(AwsTypes.EcsCluster).Any()) return;
 

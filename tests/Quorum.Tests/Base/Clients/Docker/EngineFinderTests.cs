@@ -7,7 +7,7 @@ namespace Quorum.Tests.Base.Clients.Docker;
 
 public sealed class EngineFinderTests
 {
-    private static readonly FakeEngine.Reply Version = new(200, """{"Version":"28.0.0","ApiVersion":"1.48","Os":"linux","Arch":"amd64"}""");
+    internal static readonly FakeEngine.Reply Version = new(200, """{"Version":"28.0.0","ApiVersion":"1.48","Os":"linux","Arch":"amd64"}""");
 
     internal static QuorumSettings Settings(
         string root = "/nowhere",

@@ -97,6 +97,30 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("content digest sha256:51f5: not found")]
+    [InlineData("image with reference q/es was found but does not provide any platform")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Push_OfAnImageThatLacksALayer_NamesTheImagesToRemoveAndNoOthers(string error)
+    {
+        var settings = await StartAsync(docker: false);
+        var built = await BuildAsync(StageResult.Changed) with { Packed = null };
+        var images = $$"""
+            [{ "Id": "built", "RepoTags": ["{{built.Parts[0].Name}}"] }, { "Id": "other", "RepoTags": ["{{settings.RepositoryName}}-2:1"] },
+             { "Id": "base", "RepoDigests": ["{{settings.BaseImage.Split(':')[0]}}@sha256:1"] }]
+            """;
+        using var docker = new FakeEngine(request =>
+            request.EndsWith("/images/json", StringComparison.Ordinal) ? new(200, images)
+            : request.Contains("/images/", StringComparison.Ordinal) ? new(500, $$"""{"message":"{{error}}"}""")
+            : EngineFinderTests.Version);
+        Invocation.Current = new("local", ["PushToEcr"], []) { GetVariable = name => name == "DOCKER_HOST" ? docker.Address : null };
+
+        var failure = await Assert.ThrowsAsync<StageException>(() => PushAsync(built));
+
+        Assert.Contains(error, failure.Message);
+        Assert.EndsWith("docker image rm --force built base", failure.Remedy[0]);
+    }
+
+    [Theory]
     [InlineData(true, Traits = ["Trial", "image-changed", Tier.Name, Tier.Scheduled])]
     [InlineData(false)]
     public async Task Run_TwiceAndAfterAChange_BuildsAndPushesOnlyWhatChanged(bool docker)

@@ -88,6 +88,36 @@ public sealed class DenialTests : CompanyScenario
     }
 
     [Theory]
+    [InlineData("aws:iam/role:Role", "policy-boundary")]
+    [InlineData(ResourceTypes.Subnet, "vpc")]
+    [InlineData("aws:ec2/securityGroup:SecurityGroup", "vpc")]
+    public async Task Deletion_ThatAForgottenResourceBlocks_IsSkippedByTheSameCommand(string deniedType, string blocked)
+    {
+        await Lab.MustAsync(Provision);
+        Lab.World.Get<Provider>().Denied.Deletions.Add(deniedType);
+
+        var refusal = await FailsAsync(StackChange.Destroy, "stays in AWS");
+        var finished = await Lab.MustAsync(PrintedAdvice.AllCommands(refusal).Single(command => command.Contains("--allow")));
+
+        Assert.Matches($@"{blocked} \(\S+\) stays in AWS", finished.Output);
+        Assert.Contains(Account.Graph.Resources, resource => resource.Name == blocked);
+        Assert.Contains("0 resources deleted", (await Lab.MustAsync(StackChange.Destroy)).Output);
+    }
+
+    [Fact]
+    public async Task Deletion_ThatRolesOfAnEarlierRunBlock_IsSkippedOnlyByItsOwnName()
+    {
+        await Lab.MustAsync(Provision);
+        Lab.World.Get<Provider>().Denied.Deletions.Add("aws:iam/role:Role");
+        var roles = string.Join('+', Account.Graph.OfType("aws:iam/role:Role").Select(role => $"forget-{role.Name}"));
+
+        await FailsAsync($"{StackChange.Destroy} --allow {roles}", "policy-boundary: DeleteConflict");
+        await FailsAsync(StackChange.Destroy, "--allow forget-policy-boundary");
+
+        await Lab.MustAsync($"{StackChange.Destroy} --allow forget-policy-boundary");
+    }
+
+    [Theory]
     [InlineData("es-a1-data")]
     [InlineData("snapshot-bucket")]
     [InlineData("key")]

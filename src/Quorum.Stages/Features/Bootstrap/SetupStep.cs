@@ -1,0 +1,4 @@
+namespace Quorum.Features.Bootstrap;
+
+/// <summary>One change that Bootstrap shows, and then makes.</summary>
+internal sealed record SetupStep(string Description, Func<Task> Run);
