@@ -10,6 +10,8 @@ class OwnResources : IOwnResources
         // Add resources of your own, with the cluster as their parent:
         //
         // _ = new Pulumi.Aws.CloudWatch.LogGroup(
-        //     "audit", new() { Name = $"/quorum/{cluster.Config.ClusterName}/audit" }, new() { Parent = cluster });
+        //     "audit",
+        //     new() { Name = $"/quorum/{cluster.Config.ClusterName}/audit", Tags = cluster.Tags("audit") },
+        //     new() { Parent = cluster });
     }
 }

@@ -27,6 +27,7 @@ public interface IDocs : IStage
         input.Items(BuildShape.Target) is [nameof(Docs)]
         && !input.IsOn(nameof(Help))
         && !input.IsOn(nameof(Plan))
+        && !UnreadOptions.Of(input, plan: []).Any()
         && input.Problems.All(problem => problem.Place != InputPlace.CommandLine);
 
     internal static void Print(string root, string? page)

@@ -17,7 +17,7 @@ public interface IInspect : ILocalCloud, IPlan
     [Parameter("Status: refreshes the screen every two seconds, until Ctrl+C")]
     sealed bool Watch => TryGetValue<bool?>(() => Watch) ?? false;
 
-    [Parameter("Status: prints the status as JSON, and also writes it to artifacts/status.json")]
+    [Parameter("Status, Plan, History, Deploy: prints the result as one JSON object, and all other text on standard error")]
     sealed bool Json => TryGetValue<bool?>(() => Json) ?? false;
 
     [Parameter("Curl: the request path, which you can also type directly after Curl")]
@@ -46,7 +46,7 @@ public interface IInspect : ILocalCloud, IPlan
         .Executes(() => Session.RunAsync(Session.Commands.Status));
 
     Target Logs => _ => _
-        .Description("Prints the nodes' newest 200 log lines of the last hour; --logs-of selects one slot")
+        .Description("Prints the nodes' newest 200 log lines of the last hour; --logs-of selects one slot, and --since a period")
         .Executes(() => Session.RunAsync(Session.Commands.Logs));
 
     Target Curl => _ => _

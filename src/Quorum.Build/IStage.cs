@@ -8,7 +8,7 @@ public interface IStage : IClusterParameters
     internal sealed BuildSession Session => QuorumRun.Session;
 
     [Parameter(
-        "Plan, SmokeTestCluster, Smoke: shows what has changed since an earlier run; "
-        + "pass that run's result file, e.g. artifacts/plan.json or artifacts/smoke.json")]
+        "Logs, Plan, SmokeTestCluster, Smoke: for Logs, how far to look back, e.g. 6h. For the others, "
+        + "an earlier run's result file to compare with, e.g. artifacts/plan.json or artifacts/smoke.json")]
     sealed string? Since => TryGetValue(() => Since);
 }

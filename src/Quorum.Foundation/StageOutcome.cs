@@ -49,4 +49,5 @@ internal sealed record StageOutcome(
         [.. facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))];
 }
 
-internal enum StageResult { Unchanged, Changed, Failed, Planned }
+/// <summary><see cref="Done"/> is the success of a team's own target, of which Quorum cannot know whether it changed something.</summary>
+internal enum StageResult { Unchanged, Changed, Failed, Planned, Done }

@@ -35,6 +35,9 @@ internal sealed record RunHooks
     /// <summary>Receives each piece of output as soon as it is printed.</summary>
     public Action<string>? OnOutput { get; init; }
 
+    /// <summary>Receives the run's object for <c>--json</c>, which otherwise goes into the output with all other text.</summary>
+    public TextWriter? JsonOutput { get; init; }
+
     /// <summary>Receives the run's results when the run finishes.</summary>
     public Action<RunResults>? OnEnded { get; init; }
 
@@ -154,7 +157,8 @@ internal sealed partial class Lab
         if (hooks.Role is not null || settings.Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
         var plan = new TargetCommands(input).Of(targets);
         EarlierResults.Remove(input, plan);
-        if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
+        List<InputProblem> problems = [.. CommandRunner.Problems(plan), .. UnreadOptions.Of(input, plan)];
+        if (problems.Count > 0) throw new InputException(problems);
 
         var warnings = GivenSettings.ProfileProblems(settings).Concat(GivenSettings.SlotProblems(settings, plan));
         foreach (var warning in warnings) screen.Write($"Warning: {warning}\n");
@@ -186,7 +190,8 @@ internal sealed partial class Lab
         finally
         {
             var github = new GitHubActions(hooks.Variables.GetValueOrDefault, TextWriter.Null, Redaction.Shared);
-            var ending = new RunEnding(runner, display, console, github) { HasView = plan.Any(command => command.IsView) };
+            var runFile = new RunFile(input, plan, hooks.JsonOutput ?? screen);
+            var ending = new RunEnding(runner, display, console, github, runFile) { HasView = plan.Any(command => command.IsView) };
             ending.Tell(skipped, notRun: []);
             hooks.OnEnded?.Invoke(runner.Results);
             _results = runner.Results;

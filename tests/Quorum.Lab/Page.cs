@@ -29,6 +29,9 @@ internal sealed partial class Page
     public IReadOnlyDictionary<string, string> Files =>
         NamedBlock().Matches(Text).ToDictionary(match => match.Groups["path"].Value, match => match.Groups["text"].Value);
 
+    /// <summary>Returns the page's only block of code in this language.</summary>
+    public string Block(string language) => Regex.Matches(Text, $"(?s)```{language}\n(.*?)```").Single().Groups[1].Value;
+
     public IEnumerable<string> NotRun => Commands.Where(command => !_ran.Contains(command)).Select(command => $"{Name}: {command}");
 
     /// <summary>The arguments of a command of the page, for the embedded default: without its profile.</summary>

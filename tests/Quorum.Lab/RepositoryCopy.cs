@@ -82,7 +82,7 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
     public string Fingerprint()
     {
         var own = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-        string[] left = ["infra", ".nuke/temp/build", ".nuke/temp/run.lock"];
+        string[] left = ["infra", ".nuke/temp/build", ".nuke/temp/run.lock", "artifacts/run.json"];
         return string.Join('\n', Directory.EnumerateFiles(Root, "*", own)
             .Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
             .Where(name => !left.Any(start => name.StartsWith(start, StringComparison.Ordinal))).Order(StringComparer.Ordinal)

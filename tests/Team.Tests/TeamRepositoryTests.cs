@@ -115,7 +115,7 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
         Assert.Matches("ProvisionInfra +Planned", await workstation.RunAsync(repo, "./build.sh --dry-run 1 --volume-size 200"));
         Assert.Contains("not a target of this build", (await workstation.TryAsync(repo, "./build.sh Destroy")).All);
 
-        workstation.Edit($"{repo}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
+        workstation.Edit($"{repo}/infra/Program.cs", text => text.Replace("new() { Parent = cluster }", "new()"));
         Assert.Contains("audit would be missing from the plan", (await workstation.TryAsync(repo, "./build.sh")).All);
 
         File.Delete(workstation.PathOf("company/nuget.config"));

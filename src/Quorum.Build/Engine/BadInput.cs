@@ -18,23 +18,24 @@ internal static class BadInput
 
     /// <summary>Refuses invalid input that is detected before Nuke starts.</summary>
     /// <returns>The exit code.</returns>
-    public static int Refuse(BuildInput input, StageException error)
+    public static int Refuse(BuildInput input, StageException error, RunFile? runFile = null)
     {
-        Console.Error.WriteLine(Report(input, error).Message);
+        Console.Error.WriteLine(Report(input, error, runFile).Message);
         return ExitCode;
     }
 
     /// <summary>
-    /// Reports the error to GitHub Actions, and returns an exception to throw. Nuke prints only an exception's message, so that message
-    /// contains both the error and how to fix it.
+    /// Reports the error to GitHub Actions and to scripts, and returns an exception to throw. Nuke prints only an exception's message, so
+    /// that message contains both the error and how to fix it.
     /// </summary>
-    public static StageException Report(BuildInput input, StageException error)
+    public static StageException Report(BuildInput input, StageException error, RunFile? runFile)
     {
         if (error is InputException refusal) error = input.Located(refusal);
         var targetNames = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
         ReportToGitHub(error, $"Refused, nothing was changed: {targetNames} for the profile {input.Profile}{CommitSuffix(input.Root)}");
 
         var shown = error is InputException located ? input.WithProbableCommand(located) : error;
+        runFile?.Write(stages: [], failure: $"{shown}");
         return new(DataOutput.Stderr.Wrap($"{shown}"), "", error);
     }
 
@@ -56,9 +57,10 @@ internal static class BadInput
     }
 
     /// <summary>Validates <c>--skip</c> and the parameters of the targets that are about to run.</summary>
+    /// <param name="hasOwnTargets">Whether the plan has a target of the team's own.</param>
     /// <exception cref="InputException">One of these parameters is invalid. The exception lists all other input errors too.</exception>
     public static void ValidateForPlan(
-        IReadOnlyCollection<ExecutableTarget> plan, IEnumerable<Command> commands, BuildInput input)
+        IReadOnlyCollection<ExecutableTarget> plan, IReadOnlyList<Command> commands, BuildInput input, bool hasOwnTargets)
     {
         // --skip may name only a dependency of the targets that the user invoked, as in "Deploy --skip ProvisionInfra". Refuse any other
         // name, because Nuke would silently ignore it.
@@ -72,6 +74,7 @@ internal static class BadInput
         [
             .. unskippable.Select(name => new InputProblem(BuildShape.Skip, name, expected)),
             .. CommandRunner.Problems(commands),
+            .. hasOwnTargets ? [] : UnreadOptions.Of(input, commands),
         ];
         if (problems.Count > 0) throw new InputException([.. GivenSettings.AllProblems(input), .. problems]);
     }

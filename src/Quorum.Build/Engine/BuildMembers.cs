@@ -21,6 +21,10 @@ internal static class BuildMembers
         new("GenerateConfiguration", ParameterKind.Text) { OfEngine = true },
     ];
 
+    /// <summary>Options that the stages read, although a build with only some stages lacks the interfaces that declare them.</summary>
+    private static readonly MemberInfo[] StageOptions =
+        [typeof(IDestroy).GetProperty(nameof(IDestroy.Confirm))!, typeof(IInspect).GetProperty(nameof(IInspect.Json))!];
+
     public static BuildShape ShapeOf(Type build) => ShapeOf(build, _ => true);
 
     /// <summary>Returns the targets and parameters that the team has added, without those of Quorum and Nuke.</summary>
@@ -33,6 +37,7 @@ internal static class BuildMembers
     {
         var types = ClassHierarchy(build).Concat(build.GetInterfaces()).Where(includesType);
         var members = types.SelectMany(type => type.GetMembers(DeclaredMemberFlags)).ToList();
+        if (types.Contains(typeof(IStage))) members.AddRange(StageOptions);
 
         var targets = members.OfType<PropertyInfo>()
             .Where(property => property.PropertyType == typeof(Target))
@@ -77,6 +82,7 @@ internal static class BuildMembers
             IsPath = itemType.IsAssignableTo(typeof(IAbsolutePathHolder)),
             Follows = member.GetCustomAttribute<FollowsAttribute>()?.Target,
             OfEngine = member.DeclaringType == typeof(NukeBuild),
+            IsOfSomeTargets = member.Module == typeof(IStage).Module && member.DeclaringType != typeof(IClusterParameters),
         };
     }
 

@@ -5,8 +5,8 @@ using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Display;
 using Quorum.Foundation;
+using Quorum.Hosting.Reports;
 using Quorum.Hosting.Runner;
-using Spectre.Console;
 
 namespace Quorum.Build.Engine;
 
@@ -25,19 +25,17 @@ internal sealed class BuildSession
     private readonly CancellationTokenSource _interrupted = new();
     private readonly PosixSignalRegistration[] _signals;
     private readonly List<string> _finalLines = [];
-    private readonly IAnsiConsole _console =
-        Terminal.Create(Console.Out, Console.IsOutputRedirected, RunEnvironment.Get);
     private readonly ConsoleDisplay _display;
     private readonly CommandRunner _runner;
     private readonly IReadOnlyList<Command> _plan;
+    private readonly RunFile _runFile;
     private Command? _running;
 
-    /// <param name="showsAllProgress">Whether to show every item of every stage, as with <c>--verbosity verbose</c>.</param>
-    public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool showsAllProgress, bool hasOwnTargets)
+    public BuildSession(
+        QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, ConsoleDisplay display, RunFile runFile, bool hasOwnTargets)
     {
         Commands = new(input);
-        _plan = plan;
-        _display = new(_console, DataOutput.Stdout) { DocumentConsole = DataOutput.Documents, ShowsAllProgress = showsAllProgress };
+        (_plan, _display, _runFile) = (plan, display, runFile);
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
             DryRun = input.IsOn(nameof(IClusterParameters.DryRun)),
@@ -57,12 +55,30 @@ internal sealed class BuildSession
 
     public TargetCommands Commands { get; }
 
+    public bool IsDryRun => _runner.DryRun;
+
+    public RunResults Results => _runner.Results;
+
+    /// <summary>The report of the run so far.</summary>
+    public RunReport Report => Ending.CreateReport();
+
+    private RunEnding Ending =>
+        new(_runner, _display, _display.Screen, new(RunEnvironment.Get, Console.Out, Redaction.Shared), _runFile)
+        {
+            HasView = _plan.Any(command => command.IsView),
+        };
+
+    /// <inheritdoc cref="CommandRunner.ReadAsync"/>
+    public async Task<T> ReadAsync<T>(Func<CommandRun, Task<T>> read)
+    {
+        using var hiddenFiles = HideUserAwsFiles();
+        return await _runner.ReadAsync(read, _display.PlainOutput(SystemClock.Instance));
+    }
+
     public async Task RunAsync(Command command)
     {
         _running = command;
-        using var hiddenFiles = Settings.Cloud == CloudKind.Local
-            ? UserAwsFiles.Hide(Path.Combine(Settings.LocalFolder, "no-files"))
-            : null;
+        using var hiddenFiles = HideUserAwsFiles();
         try
         {
             await _runner.RunAsync(command, _interrupted.Token);
@@ -82,28 +98,23 @@ internal sealed class BuildSession
 
     /// <summary>Runs a long operation of a read-only command and shows its progress.</summary>
     public Task<T> ProgressAsync<T>(Func<IProgress<StageProgress>, Task<T>> work) =>
-        new LiveProgress(_console, SystemClock.Instance, _display.ShowsAllProgress).ShowAsync(name: null, work);
+        new LiveProgress(_display.Screen, SystemClock.Instance, _display.ShowsAllProgress).ShowAsync(name: null, work);
 
     /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
     public void PrintLast(string line) => _finalLines.Add(line);
 
     /// <summary>Prints the summary, writes the reports, and lists the targets that did not run.</summary>
-    /// <param name="failures">The targets that have failed outside a command, with their messages.</param>
-    public void Finish(IEnumerable<(string, string)> failures, IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
+    public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {
         // Release the cluster's deployment lock. It may still be held if a custom target failed between two of Quorum's targets.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        var github = new GitHubActions(RunEnvironment.Get, Console.Out, Redaction.Shared);
-        var ending = new RunEnding(_runner, _display, _console, github)
-        {
-            // A run without any of Quorum's commands is the team's own, and Nuke has reported it.
-            OtherFailures = _plan.Count == 0 ? [] : [.. failures],
-            HasView = _plan.Any(command => command.IsView),
-        };
-        ending.Tell(skipped, notRun);
-        foreach (var line in _finalLines) _console.Say(line);
+        Ending.Tell(skipped, notRun);
+        foreach (var line in _finalLines) _display.Screen.Say(line);
         foreach (var signal in _signals) signal.Dispose();
     }
+
+    private IDisposable? HideUserAwsFiles() =>
+        Settings.Cloud == CloudKind.Local ? UserAwsFiles.Hide(Path.Combine(Settings.LocalFolder, "no-files")) : null;
 
     // This handler never returns, to keep Nuke's own Ctrl+C handler from ending the build while a stage is still running. The runtime calls
     // the newest handler first, and calls the next only after the first has returned.
@@ -138,6 +149,7 @@ internal sealed class BuildSession
     private void Exit(int code)
     {
         if (_runner.Context.Aws.StoppedSlots.Notice is { } notice) DataOutput.Stderr.Say(notice);
+        _runFile.Write([.. _display.Outcomes], failure: "The run was interrupted.");
         Environment.Exit(code);
     }
 }

@@ -1,4 +1,5 @@
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 using Quorum.Foundation;
 using Spectre.Console;
 
@@ -12,6 +13,9 @@ internal static class DataOutput
     /// <summary>The standard output.</summary>
     public static TextWriter Writer => _reserved ?? Console.Out;
 
+    /// <summary>The standard output, even if other text is being sent to standard error.</summary>
+    public static TextWriter Original => _dataWriter ?? Console.Out;
+
     /// <summary>The standard output as a console that can render tables and colours.</summary>
     public static IAnsiConsole Stdout =>
         Quorum.Base.Running.Display.Terminal.Create(Writer, Console.IsOutputRedirected, RunEnvironment.Get);
@@ -23,6 +27,9 @@ internal static class DataOutput
     /// <summary>The standard error as a console, for warnings and refusals.</summary>
     public static IAnsiConsole Stderr =>
         Quorum.Base.Running.Display.Terminal.Create(Console.Error, Console.IsErrorRedirected, RunEnvironment.Get);
+
+    public static bool IsNeededBy(BuildInput input, IEnumerable<Command> commands) =>
+        input.Targets.Contains(nameof(IDocs.Docs)) || commands.Any(command => command.PrintsData);
 
     /// <summary>Makes the writer the standard output, with secrets masked.</summary>
     public static void Install(TextWriter output)
@@ -43,11 +50,9 @@ internal static class DataOutput
     {
         if (input.IsOn(BuildShape.Help) || input.IsOn(nameof(NukeBuild.Plan))) return;
 
-        var commands = new TargetCommands(input).Of(input.Targets);
-        var printsData = input.Targets.Contains(nameof(IDocs.Docs)) || commands.Any(command => command.PrintsData);
-        if (!printsData) return;
+        if (!IsNeededBy(input, new TargetCommands(input).Of(input.Targets))) return;
 
-        _reserved = _dataWriter ?? Console.Out;
+        _reserved = Original;
         Console.SetOut(Console.Error);
     }
 }

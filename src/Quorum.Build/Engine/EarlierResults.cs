@@ -25,7 +25,10 @@ internal static class EarlierResults
     public static void Remove(BuildInput input, IReadOnlyList<Command> plan)
     {
         var artifacts = new ArtifactStore(Path.Combine(input.Root, QuorumSettings.ArtifactsFolderName), Redaction.Shared);
-        var since = Path.GetFullPath(input.Text(nameof(IStage.Since)) ?? "", input.Root);
+
+        // A run is refused for a null character, which no path can have.
+        var given = input.Text(nameof(IStage.Since)) ?? "";
+        var since = given.Contains('\0') ? "" : Path.GetFullPath(given, input.Root);
         foreach (var name in plan.SelectMany(ResultsOf))
         {
             // Smoke.json and smoke.json are one file on Windows and on a Mac.
@@ -34,16 +37,20 @@ internal static class EarlierResults
         }
     }
 
-    /// <summary>For a run that is refused before Nuke has worked out which targets its targets depend on.</summary>
-    /// <param name="teamTargets">The team's own targets. Any of them may depend on <c>Deploy</c>.</param>
-    public static void RemoveWithoutPlan(BuildInput input, IReadOnlyCollection<string> teamTargets)
-    {
-        var onlyExplains = input.IsOn(BuildShape.Help) || input.IsOn(nameof(NukeBuild.Plan));
-        var isInRepository = Directory.Exists(Path.Combine(input.Root, ".nuke"));
-        if (onlyExplains || !isInRepository) return;
+    public static bool IsInRepository(BuildInput input) => Directory.Exists(Path.Combine(input.Root, ".nuke"));
 
-        var invoked = input.Targets.Select(target => teamTargets.Contains(target) ? Deploy : target).DefaultIfEmpty(Deploy);
-        Remove(input, new TargetCommands(input).Of(invoked.SelectMany(WithDependencies)));
+    /// <summary>Returns whether <c>--skip</c> omits the target. Without a value, it omits all that were not asked for by name.</summary>
+    public static bool IsSkipped(BuildInput input, string target, bool isInvoked) =>
+        input.Of(BuildShape.Skip).FirstOrDefault() is { } skip
+        && (skip.Items is [] ? skip.Place == InputPlace.CommandLine && !isInvoked : skip.Items.Contains(target));
+
+    /// <summary>Returns the commands of a run that is refused before Nuke has worked out which targets its targets depend on.</summary>
+    /// <param name="teamTargets">The team's own targets. Any of them may depend on <c>Deploy</c>.</param>
+    public static IReadOnlyList<Command> AssumedPlan(BuildInput input, IReadOnlyCollection<string> teamTargets)
+    {
+        var invoked = input.Targets.Select(target => teamTargets.Contains(target) ? Deploy : target).DefaultIfEmpty(Deploy).ToList();
+        var targets = invoked.SelectMany(WithDependencies).Where(target => !IsSkipped(input, target, invoked.Contains(target)));
+        return new TargetCommands(input).Of(targets);
     }
 
     /// <summary>Returns one of Quorum's targets, and the targets that run with it. A test compares this with Nuke's plan.</summary>
@@ -65,6 +72,7 @@ internal static class EarlierResults
     /// <summary><c>status.json</c> is not listed, because scripts read it as the last known status.</summary>
     private static IEnumerable<string> ResultsOf(Command command)
     {
+        yield return RunJson.FileName;
         if (!command.IsView) yield return $"{command.Name}.json";
         if (command is { IsView: false } and not LocalUpCommand) yield return HtmlReport.FileName;
         if (command is { RestartsNodes: true } or RollbackCommand) yield return "roll.json";

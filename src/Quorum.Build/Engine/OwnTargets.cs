@@ -38,6 +38,16 @@ internal static class OwnTargets
         foreach (var target in plan.IntersectBy(names, target => target.Name)) target.Status = ExecutionStatus.Skipped;
     }
 
+    /// <summary>Returns a target's line for the summary, with what the target has passed to Nuke's <c>ReportSummary</c>.</summary>
+    public static StageOutcome OutcomeOf(ExecutableTarget target, Exception? failure)
+    {
+        var summary = failure?.Message ?? string.Join("; ", target.SummaryInformation.Select(pair => $"{pair.Key}: {pair.Value}"));
+        var result = failure is null ? StageResult.Done : StageResult.Failed;
+        var next = (failure as StageException)?.Remedy ?? Remedy.None;
+        var started = SystemClock.Instance.Now - target.Duration;
+        return new(target.Name, result, Redaction.Shared.Apply(summary), [], started, target.Duration, next);
+    }
+
     private static Type? TeamInterfaceDefining(string target, Type build) =>
         build.GetInterfaces().Where(BuildMembers.IsTeamDefined).FirstOrDefault(component => Defines(component, target));
 

@@ -1,11 +1,17 @@
 using Nuke.Common.Execution;
 using Quorum.Base.Clients.Local;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 using Quorum.Base.Running.Display;
+using Quorum.Base.Stack;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.Updates;
 using Quorum.Foundation;
+using Quorum.Hosting.Reports;
+using Quorum.Hosting.Runner;
 using Quorum.Pipeline.Plan;
+using Quorum.Pipeline.ProvisionInfra;
+using Quorum.Pipeline.RollService;
 
 namespace Quorum.Build.Engine;
 
@@ -14,18 +20,24 @@ namespace Quorum.Build.Engine;
 /// static, because Nuke runs one build per process.
 /// </summary>
 internal sealed class QuorumRun(NukeBuild build, BuildInput input)
-    : IOnBuildCreated, IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
+    : IOnBuildCreated, IOnBuildInitialized, IOnTargetSucceeded, IOnTargetFailed, IOnBuildFinished
 {
     private static BuildInput? _input;
-    private static BuildSession? _session;
+    private static Lazy<BuildSession>? _session;
 
+    private readonly IReadOnlyList<string> _ownTargets = BuildMembers.CustomMembersOf(build.GetType()).Targets;
+    private (ConsoleDisplay Display, RunFile File)? _started;
+
+    /// <summary>A run of only the team's own targets has no session, and needs no valid settings, until one of them asks.</summary>
     public static BuildSession Session =>
-        _session ?? throw new InvalidOperationException(
+        _session?.Value ?? throw new InvalidOperationException(
             "The settings are not available yet, because Quorum loads them just before the first target runs. "
             + "Move the code that uses them into a target's Executes block.");
 
     /// <summary>Runs this extension after Nuke has handled --help, and before the build's own <c>OnBuildInitialized</c>.</summary>
     public float Priority => -1000;
+
+    private static bool HasSession => _session is { IsValueCreated: true };
 
     /// <summary>Returns this process's input. The first call reads the input, and exits the process if it is invalid.</summary>
     public static BuildInput Input(Type build) => _input ??= Read(build);
@@ -45,47 +57,106 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
     {
         RedactedLog.Install(Redaction.Shared);
-        // QUORUM_PROGRESS lets tests see every step without also getting Nuke's verbose output.
-        var showsAllProgress = NukeBuild.Verbosity == Verbosity.Verbose
-            || RunEnvironment.Get("QUORUM_PROGRESS") == "all";
+        var isDryRun = input.IsOn(nameof(IClusterParameters.DryRun));
+        if (isDryRun) OwnTargets.Skip(executionPlan, _ownTargets.Except(input.Targets));
+
+        var targets = executionPlan
+            .Where(target => target.Status != ExecutionStatus.Skipped && !EarlierResults.IsSkipped(input, target.Name, target.Invoked))
+            .Select(target => target.Name)
+            .ToList();
+        var commands = new TargetCommands(input).Of(targets);
+        var needsSettings = targets.Except(_ownTargets).Any();
+
+        // A custom target may have the same name as one of Quorum's targets. Do not apply Quorum's parameter checks to it.
+        var ourCommands = commands.Where(command => !_ownTargets.Contains(command.Name)).ToList();
+        var runFile = Begin(input, ourCommands);
+        var display = CreateDisplay(needsSettings);
         try
         {
-            var customTargets = BuildMembers.CustomMembersOf(build.GetType()).Targets;
-            var isDryRun = input.IsOn(nameof(IClusterParameters.DryRun));
-            if (isDryRun) OwnTargets.Skip(executionPlan, customTargets.Except(input.Targets));
-
-            var scheduled = executionPlan.Where(target => target.Status != ExecutionStatus.Skipped);
-            var targets = scheduled.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
-            var commands = new TargetCommands(input).Of(targets);
-            EarlierResults.Remove(input, commands);
             OwnTargets.RefuseShadowedTargets(build.GetType(), executionPlan);
+            BadInput.ValidateForPlan(executionPlan, ourCommands, input, executionPlan.Any(target => _ownTargets.Contains(target.Name)));
+            if (ourCommands.Exists(command => command is PlanCommand or ProvisionInfraCommand or RollServiceCommand))
+                TeamResources.RequireInTheBuild(input.Root);
 
-            // A custom target may have the same name as one of Quorum's targets. Do not apply Quorum's parameter checks to it.
-            BadInput.ValidateForPlan(executionPlan, commands.Where(command => !customTargets.Contains(command.Name)), input);
-
-            var settings = GivenSettings.Read(input);
-            BadInput.Warn(settings, input, commands);
-            if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
-                new Update(input.Root).WarnIfOutdated(Console.Error);
+            var hasOwnTargets = targets.Exists(_ownTargets.Contains);
+            _session = new(() => new(ReadSettings(executionPlan, commands), input, commands, display, runFile, hasOwnTargets));
+            if (needsSettings) _ = _session.Value;
             if (!isDryRun) JitProfile.SaveAtExit();
-
-            if (UsesExistingClusterName(executionPlan)) settings = LocalClusterName.Adopt(settings);
-            var hasCustomTargets = targets.Any(customTargets.Contains);
-            _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, showsAllProgress, hasCustomTargets);
+            _started = (display, runFile);
         }
         catch (StageException error)
         {
-            throw BadInput.Report(input, error);
+            throw BadInput.Report(input, error, runFile);
         }
     }
 
-    // Set the exit code as soon as a target fails. OnBuildFinished is too late, because Nuke has chosen the exit code by then.
-    public void OnTargetFailed(ExecutableTarget target) => build.ExitCode = _session?.ExitCode ?? build.ExitCode;
+    public void OnTargetSucceeded(ExecutableTarget target)
+    {
+        if (_ownTargets.Contains(target.Name)) Show(OwnTargets.OutcomeOf(target, failure: null));
+    }
 
-    public void OnBuildFinished() => _session?.Finish(
-        RedactedLog.Failures.IntersectBy(TargetsThatAre(ExecutionStatus.Failed), failure => failure.Target),
-        [.. build.SkippedTargets.Select(target => target.Name)],
-        TargetsThatAre(ExecutionStatus.NotRun));
+    public void OnTargetFailed(ExecutableTarget target)
+    {
+        if (RedactedLog.Failures.TryGetValue(target.Name, out var failure)) Show(OwnTargets.OutcomeOf(target, failure));
+
+        // Set the exit code as soon as a target fails. OnBuildFinished is too late, because Nuke has chosen the exit code by then.
+        if (HasSession) build.ExitCode = Session.ExitCode ?? build.ExitCode;
+    }
+
+    public void OnBuildFinished()
+    {
+        if (_started is not var (display, runFile)) return;
+
+        // Nuke also stops without a failed target, for example if a target lacks a parameter that it requires.
+        var notRun = TargetsThatAre(ExecutionStatus.NotRun);
+        if (notRun is [var next, ..] && display.Failure is "") display.AddFailure($"The build stopped before {next}; its log says why.");
+
+        if (HasSession) Session.Finish([.. build.SkippedTargets.Select(target => target.Name)], notRun);
+        else if (build is QuorumBuild) runFile.Write(display.Outcomes, display.Failure);
+    }
+
+    /// <summary>Removes the results that the run would write, and keeps the standard output free if its result will be printed.</summary>
+    private static RunFile Begin(BuildInput input, IReadOnlyList<Command> commands)
+    {
+        if (EarlierResults.IsInRepository(input)) EarlierResults.Remove(input, commands);
+
+        var runFile = new RunFile(input, commands, DataOutput.Original);
+        if (runFile.IsPrinted) Console.SetOut(Console.Error);
+        return runFile;
+    }
+
+    /// <param name="usesStdout">False if only the team's own targets run, whose standard output a program may read.</param>
+    private static ConsoleDisplay CreateDisplay(bool usesStdout)
+    {
+        var console = Quorum.Base.Running.Display.Terminal.Create(Console.Out, Console.IsOutputRedirected, RunEnvironment.Get);
+        return new(usesStdout ? console : DataOutput.Stderr, DataOutput.Stdout)
+        {
+            DocumentConsole = DataOutput.Documents,
+
+            // QUORUM_PROGRESS lets tests see every step without also getting Nuke's verbose output.
+            ShowsAllProgress = NukeBuild.Verbosity == Verbosity.Verbose || RunEnvironment.Get("QUORUM_PROGRESS") == "all",
+        };
+    }
+
+    private QuorumSettings ReadSettings(IReadOnlyCollection<ExecutableTarget> plan, IReadOnlyList<Command> commands)
+    {
+        var settings = GivenSettings.Read(input);
+        BadInput.Warn(settings, input, commands);
+        if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
+            new Update(input.Root).WarnIfOutdated(Console.Error);
+
+        if (UsesExistingClusterName(plan)) settings = LocalClusterName.Adopt(settings);
+        return LocalCloudProcess.Locate(settings);
+    }
+
+    /// <summary>Adds the outcome of a target that has run no command. An application's own run has only Nuke's summary.</summary>
+    private void Show(StageOutcome outcome)
+    {
+        var display = _started!.Value.Display;
+        display.Outcomes.Add(outcome);
+        if (outcome.Result == StageResult.Failed) display.AddFailure($"{outcome.Stage} failed: {outcome.Summary}");
+        if (HasSession || build is QuorumBuild) RunSummary.WriteStage(display.Screen, outcome);
+    }
 
     private List<string> TargetsThatAre(ExecutionStatus status) =>
         [.. build.ExecutionPlan.Where(target => target.Status == status).Select(target => target.Name)];
@@ -149,8 +220,9 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         }
         catch (StageException error)
         {
-            EarlierResults.RemoveWithoutPlan(input, BuildMembers.CustomMembersOf(build).Targets);
-            Environment.Exit(BadInput.Refuse(input, error));
+            var onlyExplains = input.IsOn(BuildShape.Help) || input.IsOn(nameof(NukeBuild.Plan));
+            var commands = EarlierResults.AssumedPlan(input, BuildMembers.CustomMembersOf(build).Targets);
+            Environment.Exit(BadInput.Refuse(input, error, onlyExplains ? null : Begin(input, commands)));
         }
     }
 }

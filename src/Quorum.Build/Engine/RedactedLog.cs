@@ -17,9 +17,9 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     private static ILogger? _installed;
 
     /// <summary>
-    /// The errors that Nuke has logged and no command has reported. Nuke's extensions get no other access to a target's error.
+    /// Each target's error that Nuke has logged and no command has reported. Nuke's extensions get no other access to a target's error.
     /// </summary>
-    public static ConcurrentQueue<(string Target, string Message)> Failures { get; } = [];
+    public static ConcurrentDictionary<string, Exception> Failures { get; } = [];
 
     /// <summary>
     /// Keeps an error out of the log, because the final summary shows it in full. Nuke would otherwise repeat it with a stack trace.
@@ -41,7 +41,7 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     {
         if (IsAlreadyReported(logEvent.Exception)) return;
         if (logEvent is { Level: LogEventLevel.Error, Exception: { } failure } && TargetOf(logEvent) is { } target)
-            Failures.Enqueue((target, failure.Message));
+            Failures[target] = failure;
 
         var text = logEvent.RenderMessage();
         var error = logEvent.Exception?.ToString();

@@ -14,11 +14,8 @@ namespace Quorum.Build.Engine;
 /// Tells how a run has ended: on the console, in <c>artifacts/</c>, and in a GitHub job's summary and outputs. All of them get the same
 /// list of failures, so that they agree with each other and with the exit code.
 /// </summary>
-internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IAnsiConsole console, GitHubActions github)
+internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IAnsiConsole console, GitHubActions github, RunFile runFile)
 {
-    /// <summary>The failures that no command of Quorum has reported, such as those of a team's own targets.</summary>
-    public IReadOnlyList<(string Target, string Message)> OtherFailures { get; init; } = [];
-
     /// <summary>
     /// Whether the run has a command that only displays information. Starting the embedded AWS for it is not worth a report.
     /// </summary>
@@ -26,7 +23,7 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
 
     private ArtifactStore Reports => new(runner.Context.Settings.ArtifactsFolder, Redaction.Shared) { Warn = line => console.Say(line) };
 
-    private List<StageOutcome> Stages => [.. display.Outcomes, .. display.FailedViewCommands, .. OtherFailures.Select(AsOutcome)];
+    private List<StageOutcome> Stages => [.. display.Outcomes, .. display.FailedViewCommands];
 
     private string? StoppedSlots =>
         Stages.Exists(stage => stage.Result == StageResult.Failed) ? runner.Context.Aws.StoppedSlots.Notice : null;
@@ -34,8 +31,9 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
     public void Tell(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {
         ShowVerify();
-        var isWorthAReport = OtherFailures.Count > 0 || display.Outcomes.Exists(IsWorthAReport);
-        var report = isWorthAReport ? CreateReport() : null;
+        var result = CreateReport();
+        runFile.Write(result, runner.Results);
+        var report = display.Outcomes.Exists(IsWorthAReport) ? result : null;
         var hasReportFile = report is not null && TryWriteFiles(report);
         RunSummary.WriteEnd(console, runner.Subject, Stages, hasReport: hasReportFile && Stages.Count > 1);
         if (report is not null && github.IsActive) TellGitHub(report);
@@ -51,17 +49,13 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
 
     public RunReport CreateReport()
     {
-        var others = OtherFailures.Select(failure => $"{failure.Target} failed: {Redaction.Shared.Apply(failure.Message)}");
-        string?[] failures = [display.Failure, .. others, StoppedSlots];
+        string?[] failures = [display.Failure, StoppedSlots];
         var failure = string.Join(Environment.NewLine, failures.Where(text => text is [_, ..]));
         return new RunReporter(runner.Context.Settings, runner.Results, runner.Subject).Report(Stages, failure, runner.Context.Clock.Now);
     }
 
-    private bool IsWorthAReport(StageOutcome outcome) => !HasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
-
-    private StageOutcome AsOutcome((string Target, string Message) failure) =>
-        new(failure.Target, StageResult.Failed, Redaction.Shared.Apply(failure.Message), [],
-            runner.Context.Clock.Now, default, Remedy.None);
+    private bool IsWorthAReport(StageOutcome outcome) =>
+        !HasView || outcome is { Result: StageResult.Failed } or { Stage: not "LocalUp", Result: not StageResult.Done };
 
     /// <summary>Prints the results of <c>./build.sh Verify</c>, if there are any, and saves them as JSON.</summary>
     private void ShowVerify()

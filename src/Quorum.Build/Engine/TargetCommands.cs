@@ -79,7 +79,7 @@ internal sealed class TargetCommands(BuildInput input)
         Watch: input.IsOn(nameof(IInspect.Watch)),
         Json: input.IsOn(nameof(IInspect.Json)));
 
-    public LogsCommand Logs => new(LogsOf: Text(nameof(IInspect.LogsOf)));
+    public LogsCommand Logs => new(LogsOf: Text(nameof(IInspect.LogsOf)), Since: Text(nameof(IStage.Since)));
 
     public CurlCommand Curl => new(
         CurlPath: Text(nameof(IInspect.CurlPath)),

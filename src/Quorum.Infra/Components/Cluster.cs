@@ -12,6 +12,8 @@ namespace Quorum.Infra.Components;
 /// </summary>
 public sealed class Cluster : ComponentResource
 {
+    private readonly Observability _observability;
+
     /// <param name="amis">The AMI ID for each architecture. The dictionary key is true for ARM and false for x86.</param>
     private Cluster(
         InfraConfig config,
@@ -27,7 +29,7 @@ public sealed class Cluster : ComponentResource
         Resource[] endpoints = config.InterfaceEndpoints ? [new Endpoints(config, Network, Firewall, this)] : [];
         var encryption = new Encryption(config, this);
         var snapshots = new Snapshots(config, encryption, this);
-        var observability = new Observability(config, encryption, this);
+        var observability = _observability = new Observability(config, encryption, this);
         var discovery = new Discovery(config, Network, Firewall, this);
         var sharing = config.EndpointPrincipals.Count > 0 ? new Sharing(config, discovery, this) : null;
         var access = new Access(config, encryption, snapshots, discovery, observability, this);
@@ -98,6 +100,16 @@ public sealed class Cluster : ComponentResource
     /// <summary>The stack's outputs.</summary>
     public IDictionary<string, object?> Outputs { get; }
 
+    /// <summary>
+    /// The ARNs of the SNS topics that the cluster's alarms notify, for the <c>AlarmActions</c> of your own alarm. The topic of
+    /// <c>alarmEmails</c> accepts only alarms whose name begins with the cluster's name and a slash.
+    /// </summary>
+    public InputList<string> AlarmTopics => _observability.TopicArns;
+
+    /// <summary>Returns the tags that a plan expects on every resource: Quorum's own, and those of the option <c>tags</c>.</summary>
+    /// <param name="name">The resource's short name. The tag <c>Name</c> gets it after the cluster's name.</param>
+    public Dictionary<string, string> Tags(string name) => Part.TagsOf(Config, $"{Config.ClusterName}-{name}");
+
     /// <param name="options">The options of the root component, or null for the defaults.</param>
     /// <exception cref="RunException">A zone is not available in the region, or the configured VPC or subnets are unsuitable.</exception>
     internal static async Task<Cluster> CreateAsync(InfraConfig config, ComponentResourceOptions? options = null)
@@ -160,11 +172,7 @@ public sealed class Cluster : ComponentResource
         {
             Name = Config.ClusterName,
             Settings = new ClusterSettingArgs { Name = "containerInsights", Value = insights },
-            Tags = new Dictionary<string, string>(Config.Tags)
-            {
-                ["Name"] = Config.ClusterName,
-                ["quorum:cluster"] = Config.ClusterName,
-            },
+            Tags = Part.TagsOf(Config, Config.ClusterName),
         }, new() { Parent = this, Protect = true });
     }
 

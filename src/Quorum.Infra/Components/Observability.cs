@@ -77,6 +77,10 @@ internal sealed class Observability : Part
 
     public LogGroup Logs { get; }
 
+    /// <summary>An alarm that uses these ARNs is created after the email topic.</summary>
+    public InputList<string> TopicArns =>
+        [.. AlarmTopic.NotifiedTopics(Config).Select(arn => emailTopic?.Topic.Arn.Apply(_ => arn) ?? Output.Create(arn))];
+
     /// <summary>
     /// The log group's ARN, built from its name so that it is known before the log group exists. With an unknown ARN, recreating a deleted
     /// log group would make Pulumi plan changes to IAM policies. Only an administrator may apply such changes.

@@ -42,13 +42,12 @@ public abstract class Part : ComponentResource
         new() { Parent = this, DependsOn = [.. others] };
 
     /// <summary>Returns the tags that every taggable resource gets.</summary>
+    internal static Dictionary<string, string> TagsOf(InfraConfig config, string name) =>
+        new(config.Tags) { ["Name"] = name, ["quorum:cluster"] = config.ClusterName };
+
     private protected Dictionary<string, string> Tags(string resource, params (string Key, string Value)[] more)
     {
-        var tags = new Dictionary<string, string>(Config.Tags)
-        {
-            ["Name"] = $"{Config.ClusterName}-{resource}",
-            ["quorum:cluster"] = Config.ClusterName,
-        };
+        var tags = TagsOf(Config, $"{Config.ClusterName}-{resource}");
         foreach (var (key, value) in more) tags[key] = value;
         return tags;
     }

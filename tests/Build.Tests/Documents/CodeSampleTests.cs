@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Build.Tests.Documents;
@@ -6,6 +7,8 @@ namespace Build.Tests.Documents;
 public sealed partial class CodeSampleTests
 {
     private const string SingleStagesSection = "docs/guides/extending.md#Use individual stages";
+    private const string MigrationSection = "docs/guides/extending.md#Migrate after the roll";
+    private const string NotificationSection = "docs/guides/extending.md#Notify a chat";
     private const string ResourceSection = "docs/guides/extending.md#Add a resource";
     private const string TransformationSection = "docs/getting-started/company-account.md#Change any resource";
     private const string CommandSection = "CONTRIBUTING.md#Add a command";
@@ -14,7 +17,9 @@ public sealed partial class CodeSampleTests
     [Fact]
     public void Samples_OfAllPages_AreRunByThisClass()
     {
-        var testedSections = new Page(SingleStagesSection, ResourceSection, TransformationSection, CommandSection, RotationTestSample);
+        var testedSections = new Page(
+            MigrationSection, NotificationSection, SingleStagesSection, ResourceSection,
+            TransformationSection, CommandSection, RotationTestSample);
 
         Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(testedSections)));
     }
@@ -35,11 +40,74 @@ public sealed partial class CodeSampleTests
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
         build.CompileBuild(Assert.Single(SamplesOf(new Page(SingleStagesSection))));
+        var parameters = File.ReadAllText(lab.PathOf(Lab.ParameterFile));
 
-        var output = await build.RunAsync();
+        var release = await build.TryRunAsync("--confirm", Lab.ClusterName, "--json");
+        File.Delete(lab.PathOf("build/bin/Debug/Infra.dll"));
+        var withoutInfra = await build.TryRunAsync();
+        lab.Copy.Write(Lab.ParameterFile, "{}");
+        var compile = await build.RunAsync("Compile");
+        lab.Copy.Write(Lab.ParameterFile, parameters);
 
-        Assert.Matches("RollService +Changed", output);
-        Assert.DoesNotContain("SmokeTestCluster", output);
+        Assert.True((bool)JsonNode.Parse(release.Output)!["succeeded"]!, release.All);
+        Assert.Matches($"(?s)RollService +Changed.*{Lab.ClusterName} runs \\S+@sha256:.*Release +Done", release.Error);
+        Assert.DoesNotContain("SmokeTestCluster", release.All);
+        Assert.Equal(255, withoutInfra.ExitCode);
+        Assert.Contains("does not reference infra/Infra.csproj", withoutInfra.All);
+        Assert.Contains("compiled", compile);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task MigrationAndNotification_AfterADeployment_UseTheClusterAndTheResult()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
+        await using var chat = new Inbox();
+        var build = new CompiledBuild(lab.Copy);
+        build.CompileBuildWith([.. SamplesOf(new Page(MigrationSection, NotificationSection))]);
+
+        var deploy = await build.RunAsync("Deploy", "--chat-url", chat.Url);
+        var alias = await lab.SendAsync("GET", "/products/_alias");
+        await lab.SendAsync("DELETE", "/products-1");
+        var dryRun = await build.TryRunAsync("Migrate", "--dry-run");
+        lab.SetNodeSetting("[not YAML");
+        var failed = await build.TryRunAsync("Deploy", "--chat-url", chat.Url, "--json");
+
+        Assert.Matches("(?s)SmokeTestCluster.*Migrate +Done .* created: products-1.*Notify +Done", deploy);
+        Assert.Contains("products-1", alias);
+        Assert.Matches("(?s)Migrate failed: Nothing was sent: PUT /products-1 is a write.*→ omit --dry-run", dryRun.All);
+        Assert.Equal((255, false), (failed.ExitCode, (bool)JsonNode.Parse(failed.Output)!["succeeded"]!));
+        Assert.Collection(
+            chat.Messages,
+            success => Assert.Matches($"(?s)^✅ {Lab.ClusterName}: Deploy is done.*RollService Changed.*Migrate Done", $"{success["text"]}"),
+            failure => Assert.Matches($"(?s)^❌ {Lab.ClusterName}: Deploy .*BuildImage Failed", $"{failure["text"]}"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Script_ForAnotherCiSystem_AsksOnlyBeforeRestartsAndPublishesTheResult()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The script is for bash.");
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
+        await using var results = new Inbox();
+        lab.Copy.Write("deploy.sh", new Page("docs/reference/run-json.md").Block("sh"));
+        lab.Copy.Write("build.sh", $"#!/bin/sh\nexec dotnet '{ProcessRun.Repository}/build/bin/Debug/_build.dll' \"$@\"\n");
+        ProcessRun.Must("chmod", ["+x", lab.PathOf("build.sh")]);
+
+        var first = await RunScriptAsync(approved: "");
+        lab.ConfigureRecovery("71mb");
+        var waiting = await RunScriptAsync(approved: "");
+        var approved = await RunScriptAsync(approved: "yes");
+
+        Assert.Equal([0, 2, 0], [first.ExitCode, waiting.ExitCode, approved.ExitCode]);
+        Assert.StartsWith("This needs approval:\nrestart es-a1, es-b1, es-c1: for the new image", waiting.Output);
+        Assert.Equal([0, 3], results.Messages.Select(result => result["restartedSlots"]!.AsArray().Count));
+
+        Task<ProcessResult> RunScriptAsync(string approved)
+        {
+            Dictionary<string, string?> job = new() { ["APPROVED"] = approved, ["RESULTS_URL"] = results.Url, ["no_proxy"] = "127.0.0.1" };
+            return ProcessRun.RunAsync(ProcessRun.Start("bash", lab.Root, ["deploy.sh"], job));
+        }
     }
 
     [Fact]
@@ -53,7 +121,14 @@ public sealed partial class CodeSampleTests
         build.CompileInfra(MethodAddTo().Replace(program, _ => sample));
         build.CompileBuild(File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs")));
 
-        Assert.Matches(@"\+.* audit", await build.RunAsync("Plan"));
+        var plan = await build.RunAsync("Plan", "--infra-options", """alarmEmails=ops@example.org;tags={"Team":"search"}""");
+
+        Assert.Matches(@"\+.* audit", plan);
+        Assert.DoesNotContain("lacks the tag", plan);
+        var resources = JsonNode.Parse(File.ReadAllText(lab.PathOf("artifacts/plan.json")))!["Graph"]!["resources"]!.AsArray();
+        var alarm = resources.Single(resource => $"{resource!["name"]}" == "no-orders")!;
+        Assert.EndsWith($":{Lab.ClusterName}_alarm-mails", $"{Assert.Single(alarm["inputs"]!["alarmActions"]!.AsArray())}");
+        Assert.Contains("::alarm-topic", $"{alarm["dependencies"]}");
         Assert.Contains("sg-0123456789abcdef0", File.ReadAllText(lab.PathOf("artifacts/plan.json")));
     }
 
@@ -67,7 +142,7 @@ public sealed partial class CodeSampleTests
         var samples = SamplesOf(new Page(CommandSection));
         var component = $$"""
             using Nuke.Common;
-            using Quorum.Roll;
+            using Quorum.Operations.Roll;
 
             public abstract class NextQuorumBuild : Quorum.Build.QuorumBuild
             {
@@ -76,7 +151,7 @@ public sealed partial class CodeSampleTests
                 private static Quorum.Build.Engine.BuildSession Session => Quorum.Build.Engine.QuorumRun.Session;
             }
 
-            static class MoreCommands { extension(Quorum.Build.Targets.TargetCommands commands) { {{samples[2]}} } }
+            static class MoreCommands { extension(Quorum.Build.Engine.TargetCommands commands) { {{samples[2]}} } }
             """;
         build.CompileInPlaceOf(friendAssembly, samples[0], component);
         build.CompileBuild("class Build : NextQuorumBuild { static int Main() => Run<Build>(); }", $"{friendAssembly}.dll");

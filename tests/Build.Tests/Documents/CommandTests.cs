@@ -24,6 +24,7 @@ public sealed class CommandTests
             arguments = [.. arguments.Select(word => word is "restored" or "second" ? "prod" : word)];
             var input = TestInput.Read([.. arguments.TakeWhile(word => word != "|")], "DEPLOY_ACCOUNT=123456789012");
             Assert.Empty(input.Problems);
+            Assert.Empty(BadInput.UnreadOptionTests.Unread(input));
             if (Page.Given(arguments, "Profile") is not { } profile) return;
             var settings = SettingsReader.Read(input.Root, input.Profile, input.Text);
             Assert.Equal((CloudKind.Aws, profile), (settings.Cloud, settings.Profile));

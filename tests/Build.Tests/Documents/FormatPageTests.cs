@@ -8,6 +8,7 @@ using Quorum.Base.Running.Unfinished;
 using Quorum.Base.Stack;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Features.Status;
+using Quorum.Hosting.Reports;
 
 namespace Build.Tests.Documents;
 
@@ -17,7 +18,7 @@ namespace Build.Tests.Documents;
 /// </summary>
 public sealed class FormatPageTests
 {
-    private const string RecordsPage = "docs/reference/records.md";
+    private const string RecordsPage = "docs/reference/records.md", RunPage = "docs/reference/run-json.md";
 
     private static readonly Dictionary<string, JsonTypeInfo> JsonRecords = new()
     {
@@ -40,6 +41,16 @@ public sealed class FormatPageTests
 
         AssertSameFields(status, new Page("docs/reference/status-json.md#Fields", $"{RecordsPage}#roll/under-way"));
     }
+
+    [Theory]
+    [InlineData("Plan", typeof(PlanForScripts))]
+    [InlineData("History", typeof(RunJson.DeploymentJson))]
+    public void Fields_OfAPartOfTheRun_AreThoseOfItsSection(string section, Type type) =>
+        AssertSameFields(JsonSerializerOptions.Web.GetTypeInfo(type), new Page($"{RunPage}#{section}"));
+
+    [Fact]
+    public void Fields_OfTheRun_AreThoseOfItsPage() => AssertSameFields(
+        JsonSerializerOptions.Web.GetTypeInfo(typeof(RunJson)), new Page($"{RunPage}#Fields", $"{RunPage}#Plan", $"{RunPage}#History"));
 
     [Theory]
     [MemberData(nameof(Sections))]

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Build.Tests.Documents;
 
@@ -40,6 +41,41 @@ public sealed class TeamTargetTests
                 .Executes(() => File.Delete(RootDirectory / "clean.txt"));
         }
         """;
+
+    private const string ReadingCode = """
+        partial class Build
+        {
+            [Parameter] readonly string? Ticket;
+
+            Target Lint => _ => _.Executes(() => Console.WriteLine($"watch {((IInspect)this).Watch}"));
+
+            Target Audit => _ => _.Requires(() => Ticket).TriggeredBy<IPlan>(plan => plan.Plan).Executes(() => { });
+
+            Target Show => _ => _.Executes(async () =>
+                Console.WriteLine($"{CurrentRun.Profile} {(await CurrentRun.ReadStackOutputsAsync())["logGroup"]} {CurrentRun.Image}"));
+        }
+        """;
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Target_RunAlone_GetsAnyOptionAndTheSettingsOnlyIfItAsks()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed, LabMode.Process);
+        var build = new CompiledBuild(lab.Copy);
+        build.CompileBuildWith(ReadingCode);
+
+        var lint = await build.TryRunAsync("Lint", "--watch", "--zone-count", "2");
+        var show = await build.TryRunAsync("Show");
+        var refusedShow = await build.TryRunAsync("Show", "--zone-count", "2");
+        var withoutTicket = await build.TryRunAsync("Plan", "--json");
+
+        Assert.Equal((0, "watch True"), (lint.ExitCode, lint.Output.Trim()));
+        Assert.Matches("Lint +Done", lint.Error);
+        Assert.Equal($"local /quorum/{Lab.ClusterName}/elasticsearch", show.Output.Trim());
+        Assert.Equal(255, refusedShow.ExitCode);
+        Assert.Contains("ZoneCount = 2", refusedShow.All);
+        Assert.Equal((255, false), (withoutTicket.ExitCode, (bool)JsonNode.Parse(withoutTicket.Output)!["succeeded"]!));
+    }
 
     [Theory]
     [InlineData("Deploy --dry-run", "", "Skipped: Clean")]

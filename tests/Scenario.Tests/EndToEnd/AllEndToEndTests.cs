@@ -73,6 +73,7 @@ internal static class AllEndToEndTests
             RollTests.NaiveLoopWithoutSecurityIndex,
             ShellConnectionTests.EndToEndCase,
             TunnelTests.Roll,
+            MigrationEndToEnd.EndToEndCase,
             ClusterFolderTests.EndToEndCase,
             VerdictTests.EndToEndCase,
             MappingPageEndToEnd.EndToEndCase,

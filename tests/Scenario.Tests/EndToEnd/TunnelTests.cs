@@ -26,7 +26,7 @@ internal static class TunnelTests
         return new(RollTests.FormatSets(run), proof, run.Roll!.Seconds);
     }
 
-    private static async Task<int> CountCommandsAsync(Lab lab)
+    public static async Task<int> CountCommandsAsync(Lab lab)
     {
         using var aws = new AwsClients(lab.Settings, lab.Clock);
         var listed = await aws.Ssm.ListCommandInvocationsAsync(new ListCommandInvocationsRequest(), lab.Cancellation);

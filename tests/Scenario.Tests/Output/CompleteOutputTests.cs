@@ -63,6 +63,25 @@ public sealed class CompleteOutputTests : LabScenario
         Assert.Equal(isTruncated, output.Contains($"logs tail {group} --since 1h --log-stream-name-prefix es-a1/"));
     }
 
+    [Theory]
+    [InlineData("Logs", 0)]
+    [InlineData("Logs --since 4h", 0)]
+    [InlineData("Logs --since 6h", 300)]
+    [InlineData("Logs --since 3d", 300)]
+    public async Task Logs_SinceADuration_PrintsAllLinesOfThatPeriod(string command, int lineCount)
+    {
+        var group = $"/quorum/{Lab.ClusterName}/elasticsearch";
+        var lines = Enumerable.Range(1, 300).Select(number => (Lab.Clock.Now.AddHours(-5).ToUnixTimeMilliseconds(), $"entry {number}"));
+        var store = Lab.World.Get<LogStore>();
+        Lab.World.Do(() =>
+        {
+            store.CreateStream(group, "es-a1/elasticsearch/earlier");
+            store.Append(group, "es-a1/elasticsearch/earlier", lines);
+        });
+
+        Assert.Equal(lineCount, (await Lab.MustAsync(command)).Output.AsSpan().Count("es-a1 entry "));
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Name_WithALineBreak_StaysOneEntryOfAList()

@@ -19,6 +19,7 @@ internal sealed record HistoryCommand : View
         if (history is { Damage: { } damageReason, Deployments: [] })
             throw new StageException($"There is no history to show: {damageReason}.", Advice.Plan);
 
+        run.Results.Store(new DeploymentRecord(deployed, history));
         foreach (var line in history.Deployments.Reverse().SelectMany(LinesOf)) run.Output.Say(Redaction.Shared.Apply(line));
 
         if (history.Deployments is []) run.Output.Say($"No deployment of {run.Settings.ClusterName} is recorded yet.");

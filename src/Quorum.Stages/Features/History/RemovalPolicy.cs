@@ -27,7 +27,8 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
     /// <summary>Returns a plan's warning of the cuts, or null if there is none.</summary>
     public Problem? ConfirmationNotice(List<Removal> cuts) => cuts is []
         ? null
-        : Problem.Warning($"Deploy will need --confirm {settings.ClusterName}, because it would {string.Join("; ", Removal.Lines(cuts))}");
+        : Problem.Warning(
+            $"Deploy will need --confirm {settings.ClusterName}, because it would {string.Join("; ", Removal.Lines(cuts))}", ConfirmRemedy);
 
     /// <returns>Null when the deployment may begin.</returns>
     public HeldBackException? Refusal(IReadOnlyList<ForeignChanges> parts)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Quorum.Base.Clients.Access;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
@@ -55,7 +56,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
                 // a connection error is reported in preference to the 401.
                 failure ??= login is { IsOurs: false } ? PasswordRejectedError(login, reply) : reply.Error();
             }
-            catch (HttpRequestException error) when (!request.Writes || WasNotSent(error))
+            catch (HttpRequestException error) when (!request.Writes || NodeFailover.WasNotSent(error))
             {
                 failure = NoResponse($"{node.Host}: {error.Message}");
             }
@@ -101,11 +102,6 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
             + $"to preview that deployment, run {Advice.Plan}\n"
             + $"to give the user a new password: {Advice.Docs("access")}",
         reply.Error());
-
-    private static bool WasNotSent(HttpRequestException error) => error.HttpRequestError
-        is HttpRequestError.ConnectionError
-        or HttpRequestError.NameResolutionError
-        or HttpRequestError.SecureConnectionError;
 
     private static StageException NoResponse(string why) => new($"No node responds: {why}", Advice.Status);
 }

@@ -1,32 +1,50 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Quorum.Base.Cluster;
+using Quorum.Base.Input.Values;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Inspection;
 
-/// <summary>Prints the newest lines that the containers wrote within the last hour.</summary>
+/// <summary>Prints the newest lines that the containers wrote.</summary>
 /// <param name="LogsOf">A slot's name, or null for all slots.</param>
-internal sealed record LogsCommand(string? LogsOf) : View
+/// <param name="Since">How far to look back, such as <c>6h</c>. Null for a few screens of the last hour.</param>
+internal sealed partial record LogsCommand(string? LogsOf, string? Since = null) : View
 {
-    public override string Example => "--logs-of es-a1";
+    private const int MaxLinesOfAPeriod = 10_000;
+
+    public override string Example => "--logs-of es-a1 --since 6h";
 
     public override bool PrintsData => true;
+
+    /// <summary>The durations that the AWS CLI accepts too, because the advice passes the value on.</summary>
+    [GeneratedRegex(@"\A[1-9][0-9]{0,3}[smhd]\z")]
+    private static partial Regex Duration { get; }
+
+    public override void Check()
+    {
+        if (Since is not null && !Duration.IsMatch(Since))
+            throw new InputException([new(nameof(Since), Since, "Logs expects a duration of up to four digits, such as 30m, 6h or 2d")]);
+    }
 
     protected override async Task ShowAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
+        var (since, limit) = Since is null ? ("1h", ClusterLogs.DefaultLineCount) : (Since, MaxLinesOfAPeriod);
+        var period = TimeSpan.FromMilliseconds(EsValue.Milliseconds(since)!.Value);
 
         // One extra line shows whether any are left out.
-        var lines = await new ClusterLogs(run.Context, cluster.Infra)
-            .ReadLastLinesAsync(LogsOf, ClusterLogs.DefaultLineCount + 1, run.Cancellation);
+        var lines = await new ClusterLogs(run.Context, cluster.Infra).ReadLastLinesAsync(LogsOf, limit + 1, run.Cancellation, period);
 
-        foreach (var line in lines.TakeLast(ClusterLogs.DefaultLineCount))
-            run.Output.Print(Redaction.Shared.Apply($"{line.At:HH:mm:ss.fff} {line.Slot} {line.Text}"));
-        if (lines.Count == 0) run.Output.Say("no log lines were written within the last hour");
-        if (lines.Count <= ClusterLogs.DefaultLineCount) return;
+        var format = period.Days > 0 ? "yyyy-MM-dd HH:mm:ss.fff" : "HH:mm:ss.fff";
+        foreach (var line in lines.TakeLast(limit))
+            run.Output.Print(Redaction.Shared.Apply($"{line.At.ToString(format, CultureInfo.InvariantCulture)} {line.Slot} {line.Text}"));
+        if (lines.Count == 0) run.Output.Say($"no log lines were written within the last {Since ?? "hour"}");
+        if (lines.Count <= limit) return;
 
-        var tail = run.Settings.AwsCli.With("--region", cluster.Infra.Region, "logs", "tail", cluster.Infra.LogGroup, "--since", "1h");
+        var tail = run.Settings.AwsCli.With("--region", cluster.Infra.Region, "logs", "tail", cluster.Infra.LogGroup, "--since", since);
         if (LogsOf is not null) tail = tail.With("--log-stream-name-prefix", $"{LogsOf}/");
-        run.Output.Say($"These are only the newest {ClusterLogs.DefaultLineCount} lines. To read the whole last hour: {tail}");
+        run.Output.Say($"These are only the newest {limit} lines. To read the whole last {Since ?? "hour"}: {tail}");
     }
 }

@@ -1,3 +1,4 @@
+using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
@@ -26,6 +27,7 @@ internal static class VerificationExtensions
             result.Checks.ReportTo(progress);
             if (result.Refusal is { } refusal) throw refusal.ToException();
 
+            if (context.Settings.Cloud == CloudKind.Aws) context.Deployed.CallerArn = caller.CallerArn;
             account.Fact = result.Note;
             return result.Note;
         }

@@ -13,12 +13,10 @@ internal sealed partial class Headline(RunReport report)
 
     private readonly RunSubject _subject = report.Subject;
 
-    // The headline omits the LocalUp stage, which only starts the embedded AWS, unless that stage failed or was the only stage.
-    private readonly List<StageOutcome> _stages =
-    [
-        .. report.Stages.Where(stage =>
-            stage.Stage != "LocalUp" || stage.Result == StageResult.Failed || report.Stages.Count == 1),
-    ];
+    // The headline omits LocalUp, which only starts the embedded AWS, and the team's own targets, unless they failed or nothing else ran.
+    private readonly List<StageOutcome> _stages = Without(
+        Without(report.Stages, stage => stage is { Stage: "LocalUp", Result: not StageResult.Failed }),
+        stage => stage.Result == StageResult.Done);
 
     public string Text => $"{ClusterLabel}: {(report.Succeeded ? SuccessText() : FailureText())}";
 
@@ -35,6 +33,9 @@ internal sealed partial class Headline(RunReport report)
 
     private static bool IsCheck(StageOutcome stage) => stage.Stage is "Smoke" or "SmokeTestCluster" or "Verify";
 
+    private static List<StageOutcome> Without(IReadOnlyList<StageOutcome> stages, Func<StageOutcome, bool> isOmitted) =>
+        stages.All(isOmitted) ? [.. stages] : [.. stages.Where(stage => !isOmitted(stage))];
+
     private string SuccessText()
     {
         var actionStages = _stages.FindAll(stage => !IsCheck(stage));
@@ -47,7 +48,7 @@ internal sealed partial class Headline(RunReport report)
     {
         if (actionStages.Exists(stage => stage.Result == StageResult.Planned)) return "would make changes (a dry run)";
 
-        var lastChange = actionStages.FindLast(stage => stage.Result == StageResult.Changed);
+        var lastChange = actionStages.FindLast(stage => stage.Result is StageResult.Changed or StageResult.Done);
         if (lastChange is not null) return $"is done{ShortSummaryOf(lastChange)}";
 
         // Add a reason to "had nothing to do" only if a single stage ran. Several stages would each have their own reason.

@@ -137,6 +137,7 @@ internal static class StepSummary
             StageResult.Failed => "❌ failed",
             StageResult.Changed => "✅ changed",
             StageResult.Planned => "planned, nothing changed",
+            StageResult.Done => "✅ done",
             _ => "✅ unchanged",
         };
 

@@ -82,7 +82,8 @@ internal sealed partial class WorkflowInputs(Func<string, string?> readVariable,
         return ShellCommand.Of($"gh workflow run {WorkflowFile}").With(inputs.SelectMany(input => new[] { "-f", input }));
     }
 
-    private static List<string> InputsIn(string text)
+    /// <summary>Returns the options in a text that override a refusal, each as <c>name=value</c>.</summary>
+    public static List<string> InputsIn(string text)
     {
         var options = InputOptionPattern.Matches(text).GroupBy(option => option.Groups["name"].Value, option => option.Groups["value"]);
         return [.. options.Select(option => $"{option.Key}={JoinValues(option)}")];

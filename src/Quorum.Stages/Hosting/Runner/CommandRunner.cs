@@ -86,6 +86,21 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
     }
 
+    /// <summary>Reads something for a team's own target. That is no command, so the lock and the run's records stay as they are.</summary>
+    public async Task<T> ReadAsync<T>(Func<CommandRun, Task<T>> read, IOutput output)
+    {
+        await AdoptSettingsAsync();
+        Context.Say = output.Say;
+        try
+        {
+            return await read(new(Context, Results, output, CancellationToken.None));
+        }
+        catch (Exception error) when (LostConnection.Explain(error, Context.Settings) is StageException known && known != error)
+        {
+            throw known;
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await ReleaseLockAsync();

@@ -30,6 +30,16 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
     /// <summary>The error of the first command that failed, or an empty string if none has.</summary>
     public string Failure { get; private set; } = "";
 
+    /// <summary>Receives progress, outcomes and messages.</summary>
+    public IAnsiConsole Screen => console;
+
+    /// <summary>Adds a failure that no command has reported to <see cref="Failure"/>.</summary>
+    public void AddFailure(string text) => Failure = $"{Failure}{Environment.NewLine}{Redaction.Shared.Apply(text)}".TrimStart();
+
+    /// <summary>Returns an output for work outside a command, which shows messages but no progress line.</summary>
+    public IOutput PlainOutput(IClock clock) =>
+        new ConsoleOutput(new(console, clock, ShowsAllProgress) { DrawsInPlace = false }, console, dataConsole, Prompt);
+
     /// <exception cref="StageException">The command failed. The message and the remedy can be shown to the user as they are.</exception>
     public async Task<StageOutcome> ShowAsync(
         Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)

@@ -63,6 +63,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             Slots = present?.Slots ?? [],
             Versions = roll.RollbackWarning is null ? runningVersions ?? [] : [],
             Restarts = roll.Restarts,
+            AreRestartsKnown = roll.IsPredicted || present is null,
             HasRollSteps = roll.HasSteps,
             RollOutline = roll.HasSteps ? roll.Outline : [],
             ResourceChanges = resourceChanges,

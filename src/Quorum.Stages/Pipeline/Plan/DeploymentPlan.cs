@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Quorum.Base.Stack.Costs;
 using Quorum.Foundation;
 
 namespace Quorum.Pipeline.Plan;
@@ -12,8 +13,16 @@ namespace Quorum.Pipeline.Plan;
 internal sealed record DeploymentPlan(
     string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept)
 {
+    /// <summary>The refusals and the warnings of the guards.</summary>
+    public IReadOnlyList<Problem> Problems { get; init; } = [];
+
     /// <summary>Why Deploy would refuse this plan, or null if it would not.</summary>
     public StageException? Refusal { get; init; }
+
+    /// <summary>The slots that would restart, or null if the plan cannot tell.</summary>
+    public IReadOnlyList<string>? RestartedSlots { get; init; }
+
+    public MonthlyCost? Cost { get; init; }
 
     /// <summary>The changes from the folder <c>cluster/</c>. Empty if there is no such folder.</summary>
     public string Declared { get; init; } = "";

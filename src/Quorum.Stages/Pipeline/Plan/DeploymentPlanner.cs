@@ -28,17 +28,18 @@ internal sealed class DeploymentPlanner(StageContext context)
             : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RevertNotice}."];
         var mayNeedConfirmation =
             since is not null && facts.Removals.Any(removal => removal is { IsRetentionCut: true, SparesData: false });
-        string[] confirmationWarnings = mayNeedConfirmation
-            ? [$"Deploy will need --confirm {Settings.ClusterName} if a shorter retention affects data that exists."]
-            : [];
+        var retentionNotice = Problem.Warning(
+            $"Deploy will need --confirm {Settings.ClusterName} if a shorter retention affects data that exists.",
+            Advice.Deploy.With("--confirm", Settings.ClusterName));
+        List<Problem> problems = mayNeedConfirmation ? [retentionNotice, .. facts.Problems] : [.. facts.Problems];
         var profileWarnings = GivenSettings.ProfileProblems(Settings)
             .Concat(RoleWarnings.Of(Settings.Infra.Slots))
             .Concat(new Update(Settings.Root).ReleaseWarnings());
 
         // Warn about unused overrides of safety checks only if nothing was refused. A refusal skips the later checks, which might have
         // needed those overrides.
-        var refusal = Problem.ToException(facts.Problems);
-        var warnings = facts.Problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
+        var refusal = Problem.ToException(problems);
+        var warnings = problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
         var unusedOverrideWarnings = facts.Slots is not null && refusal is null ? Settings.Consent.UnusedWarnings : [];
         return new(
             _checkout.WithWarnings(facts.ImageText), facts.ResourcesText, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, savedPlan)
@@ -46,9 +47,12 @@ internal sealed class DeploymentPlanner(StageContext context)
             Effects = effects,
             Declared = facts.DeclaredText,
             Kibana = facts.Kibana,
+            Problems = problems,
             Refusal = refusal,
+            RestartedSlots = facts.AreRestartsKnown ? [.. facts.Restarts.Select(note => note.Slot).Distinct().Order()] : null,
+            Cost = facts.Infra.Cost,
             AdministratorSteps = _checkout.AdministratorWarning(facts.Stack?.Steps ?? []),
-            Warnings = [.. revertWarnings, .. confirmationWarnings, .. warnings, .. profileWarnings, .. unusedOverrideWarnings],
+            Warnings = [.. revertWarnings, .. warnings, .. profileWarnings, .. unusedOverrideWarnings],
             Notes = [.. _checkout.ImageWarnings, .. facts.Infra.PolicyWarnings, .. facts.Notes],
             ComparisonNote = facts.ComparisonNote,
             Differences = facts.Differences,
@@ -92,7 +96,7 @@ internal sealed class DeploymentPlanner(StageContext context)
 
         List<PlanEffect> nodeEffects =
         [
-            .. PlanEffect.ForVersion(facts.Versions, Settings.ElasticsearchVersion),
+            .. PlanEffect.ForVersion(facts.Versions, Settings),
             .. PlanEffect.ForSlots(facts.Slots, Settings.Infra.Slots, facts.Restarts),
         ];
 

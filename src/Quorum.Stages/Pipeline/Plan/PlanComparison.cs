@@ -45,6 +45,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Slots = before.PresentSlots,
             Versions = _earlier.Version is null ? [] : [_earlier.Version],
             Restarts = restarts,
+            AreRestartsKnown = true,
             RollOutline = restarts.Count > 1 ? ["order: it depends on the cluster's state, and so does the time"] : [],
             ResourceChanges = infra.RenderDiff(),
             Stack = stack,

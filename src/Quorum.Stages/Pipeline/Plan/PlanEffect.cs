@@ -1,5 +1,7 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.History;
+using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Infra.Config;
 using Quorum.Rollout;
@@ -12,10 +14,19 @@ namespace Quorum.Pipeline.Plan;
 internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
 {
     /// <param name="running">The running versions. There are several during an upgrade, and none before the first deployment.</param>
-    public static IEnumerable<PlanEffect> ForVersion(IEnumerable<string> running, string wanted) =>
-        from version in running.Except([wanted])
-        let verb = ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version) ? "downgrade" : "upgrade"
-        select new PlanEffect($"{verb} Elasticsearch {version} → {wanted}");
+    public static IEnumerable<PlanEffect> ForVersion(IEnumerable<string> running, QuorumSettings settings)
+    {
+        var wanted = settings.ElasticsearchVersion;
+        var snapshot = settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade)
+            ? "--skip-rules omits the snapshot before it"
+            : "a snapshot is taken before the first restart";
+        return from version in running.Except([wanted])
+               select ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version)
+                   ? new PlanEffect($"downgrade Elasticsearch {version} → {wanted}")
+                   : new PlanEffect(
+                       $"upgrade Elasticsearch {version} → {wanted}",
+                       $"upgrade Elasticsearch {version} → {wanted}: this cannot be rolled back; {snapshot}");
+    }
 
     /// <summary>Returns the effects for slots that are added, removed, given a larger volume or restarted.</summary>
     /// <param name="restarts">The reasons for restarts. A slot with several reasons is listed once, with all its reasons.</param>

@@ -20,6 +20,9 @@ internal sealed record PlanFacts(InfraPlan Infra, string ImageText, string Resou
 
     public IReadOnlyList<SlotNote> Restarts { get; init; } = [];
 
+    /// <summary>False if there was nothing to compare with, or if the roll could not be previewed.</summary>
+    public bool AreRestartsKnown { get; init; }
+
     /// <summary>Whether the roll has any steps, including steps that restart no node.</summary>
     public bool HasRollSteps { get; init; }
 

@@ -10,6 +10,11 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     /// <summary>The length of the short plan, without its warnings and removals.</summary>
     private const int ShortFormLines = 20;
 
+    public DeploymentPlan Plan => plan;
+
+    /// <summary>Everything that the plan says besides its changes and its refusals.</summary>
+    public IEnumerable<string> AllWarnings => Warnings.Concat(plan.Notes).Append(plan.ComparisonNote ?? "").Where(line => line.Length > 0);
+
     public string Headline => $"{subject}: Deploy would {Verdict}";
 
     private string Verdict => plan switch

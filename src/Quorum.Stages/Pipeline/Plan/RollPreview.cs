@@ -43,6 +43,8 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
     /// <summary>The lines for the short plan: the order of the restarts and their duration, without the reason for each step.</summary>
     public IReadOnlyList<string> Outline { get => field ?? PlanOutline.LinesOf(Text); private init; }
 
+    public bool IsPredicted { get; private init; } = true;
+
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
@@ -82,7 +84,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         }
         catch (StageException failure) when (failure is not WrongStackException)
         {
-            return new($"the steps cannot be predicted: {failure.Message}{Environment.NewLine}", true, cluster);
+            return new($"the steps cannot be predicted: {failure.Message}{Environment.NewLine}", true, cluster) { IsPredicted = false };
         }
     }
 

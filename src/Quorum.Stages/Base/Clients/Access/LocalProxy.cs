@@ -18,6 +18,7 @@ internal sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nod
     public const string TokenHeader = "X-Quorum-Connect";
     private const int MaxBodyBytes = 32 << 20;
     private readonly HttpListener _listener = new();
+    private readonly NodeFailover _nodes = new(http, nodes);
     private int _passed;
 
     /// <summary>32 hexadecimal digits, new for each proxy.</summary>
@@ -118,27 +119,15 @@ internal sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nod
         }
     }
 
-    // Only tries the next node when nothing was sent: a write must not happen twice.
     private async Task<HttpResponseMessage> SendAsync(HttpListenerRequest from, byte[] body, CancellationToken cancellation)
     {
-        for (var i = 0; ; i++)
+        using var request = new HttpRequestMessage(new HttpMethod(from.HttpMethod), new Uri(Address, from.RawUrl));
+        if (body.Length > 0)
         {
-            using var request = new HttpRequestMessage(new HttpMethod(from.HttpMethod), new Uri(nodes[i], from.RawUrl));
-            if (body.Length > 0)
-            {
-                request.Content = new ByteArrayContent(body);
-                if (MediaTypeHeaderValue.TryParse(from.ContentType, out var type)) request.Content.Headers.ContentType = type;
-            }
-            try
-            {
-                return await http.SendAsync(request, cancellation);
-            }
-            catch (HttpRequestException e)
-                when (i + 1 < nodes.Count && e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
-            {
-                // Try the next node.
-            }
+            request.Content = new ByteArrayContent(body);
+            if (MediaTypeHeaderValue.TryParse(from.ContentType, out var type)) request.Content.Headers.ContentType = type;
         }
+        return await _nodes.SendAsync(request, cancellation);
     }
 
     private static async Task AnswerAsync(HttpListenerContext context, HttpStatusCode status, string reason)

@@ -121,7 +121,7 @@ internal sealed class RunCommand(
             throw ReportUnreachable(
                 instanceId, $"the bastion {instanceId} is not connected to SSM: it is stopped or gone, or its agent cannot reach AWS");
         }
-        catch (Exception e) when (e is AmazonClientException or HttpRequestException or IOException
+        catch (Exception e) when (e is AmazonClientException or HttpRequestException or IOException or { InnerException: TimeoutException }
             or AmazonServiceException { StatusCode: < HttpStatusCode.BadRequest or >= HttpStatusCode.InternalServerError })
         {
             // SSM may have accepted the command despite this error. SendCommand has no idempotency token, so a retry could run it twice.
@@ -177,7 +177,8 @@ internal sealed class RunCommand(
             // Right after SendCommand the invocation is not visible yet.
             return null;
         }
-        catch (Exception e) when (e is IOException or HttpRequestException { InnerException: not null })
+        catch (Exception e)
+            when (e is IOException or HttpRequestException { InnerException: not null } or { InnerException: TimeoutException })
         {
             // The command was already sent. Do not report a connection error, because the caller would then send it again.
             throw new HttpRequestException(HttpRequestError.ResponseEnded, $"could not poll SSM command {commandId}: {e.Message}", e);

@@ -19,7 +19,8 @@ internal sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock 
     /// How far back to search for the latest log lines. The shortest period is tried first, because CloudWatch returns the oldest lines
     /// first and the entire period must be read.
     /// </summary>
-    private static readonly TimeSpan[] SearchWindows = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
+    private static readonly TimeSpan[] SearchWindows =
+        [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1), TimeSpan.FromHours(6), TimeSpan.FromDays(2)];
 
     /// <summary>Returns the last log lines of one task, oldest first.</summary>
     internal async Task<IReadOnlyList<string>> TailAsync(string stream, CancellationToken cancellation)
@@ -48,11 +49,13 @@ internal sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock 
 
     /// <param name="slot">Null for all slots.</param>
     /// <param name="lines">The maximum number of lines to return.</param>
+    /// <param name="period">How far to look back. Null for one hour.</param>
     /// <exception cref="StageException">The log group cannot be read.</exception>
-    public async Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation)
+    public async Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation, TimeSpan? period = null)
     {
         IReadOnlyList<LogLine> found = [];
-        foreach (var window in SearchWindows)
+        var longest = period ?? TimeSpan.FromHours(1);
+        foreach (var window in SearchWindows.Where(shorter => shorter < longest).Append(longest))
         {
             found = await LastInWindowAsync(window, slot, lines, cancellation);
             if (found.Count >= lines) break;

@@ -21,9 +21,13 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     /// <summary>Whether this run may deploy something that its commit does not declare, although git shows no such edit.</summary>
     public bool DiffersFromCommit { get; set; }
 
-    private static string Actor => RunEnvironment.Get("GITHUB_RUN_ID") is [_, ..] run
+    /// <summary>The ARN of the run's credentials. Null on the embedded AWS, where everybody has the same ones.</summary>
+    public string? CallerArn { get; set; }
+
+    // All callers are in the cluster's account, so the end of the ARN is enough, such as assumed-role/Admin/ann.
+    private string Actor => RunEnvironment.Get("GITHUB_RUN_ID") is [_, ..] run
         ? $"{RunEnvironment.Get("GITHUB_ACTOR")} in GitHub run {run}"
-        : Environment.UserName;
+        : CallerArn?.Split(':')[^1] ?? Environment.UserName;
 
     /// <exception cref="StageException">SSM cannot be read.</exception>
     public async Task<Deployed> ReadAsync(CancellationToken cancellation) => (await ReadStoredAsync(cancellation)).Record.Deployed;

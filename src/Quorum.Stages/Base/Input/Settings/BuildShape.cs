@@ -78,6 +78,9 @@ internal sealed record BuildParameter(string Name, ParameterKind Kind)
 
     public bool OfEngine { get; init; }
 
+    /// <summary>Whether only some of Quorum's targets read the parameter. Its description then begins with their names.</summary>
+    public bool IsOfSomeTargets { get; init; }
+
     internal string Option => $"--{InputProblem.Kebab(Name)}";
 
     internal InputProblem Problem(string value, string expectation, InputPlace location) =>

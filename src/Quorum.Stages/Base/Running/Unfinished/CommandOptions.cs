@@ -11,16 +11,16 @@ internal static class CommandOptions
     /// <summary>The options that are never recorded. A confirmation is valid for only one run, and paths for only one machine.</summary>
     private static readonly string[] NeverRecorded = ["Confirm", "Root", "Since"];
 
+    /// <summary>Returns the names of the options that the command reads.</summary>
+    public static IEnumerable<string> NamesOf(Command command) =>
+        command.GetType().GetConstructors().SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.Name!);
+
     /// <summary>Returns the command's target with the options that the user specified.</summary>
     public static Advice Of(Command command)
     {
         var type = command.GetType();
-        var names = type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
-            .Select(parameter => parameter.Name!)
-            .Except(NeverRecorded);
-
         var advice = Advice.To(command.Name);
-        foreach (var name in names)
+        foreach (var name in NamesOf(command).Except(NeverRecorded))
         {
             var option = $"--{InputProblem.Kebab(name)}";
             advice = type.GetProperty(name)?.GetValue(command) switch

@@ -55,6 +55,12 @@ internal static class Bill
         return $"{totalChangeText}; from {Total(BilledItems.Of(before), prices)} to {total} in {prices.Region}";
     }
 
+    /// <summary>Returns the monthly cost, or null if any price is unknown.</summary>
+    public static decimal? Monthly(ResourceGraph graph, Prices prices) =>
+        BilledItems.Of(graph).Aggregate<BilledItem, decimal?>(0, (sum, item) => sum + item.Cost(prices)) is { } total
+            ? Math.Round(total, 2)
+            : null;
+
     private static List<BilledItem> ChangesBetween(ResourceGraph before, ResourceGraph after, Prices prices) =>
     [
         .. Difference(BilledItems.Of(before), BilledItems.Of(after))

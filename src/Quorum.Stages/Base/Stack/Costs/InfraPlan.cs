@@ -60,6 +60,8 @@ internal sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Dif
 
     internal string CostLine => $"cost: {Bill.Summary(Before, BilledGraph, Prices)}";
 
+    internal MonthlyCost Cost => new(Before is null ? null : Bill.Monthly(Before, Prices), Bill.Monthly(BilledGraph, Prices));
+
     private ResourceGraph? Before { get; init; }
 
     private string PriceChange => Bill.RenderChange(Before ?? BilledGraph, BilledGraph, Prices);
@@ -150,3 +152,6 @@ internal sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Dif
         return kinds.Count > listedCount ? $"{commonestKinds} and others" : commonestKinds;
     }
 }
+
+/// <summary>The monthly cost in USD before and after a deployment. Each is null if it is not known.</summary>
+internal sealed record MonthlyCost(decimal? Before, decimal? After);

@@ -128,6 +128,18 @@ public sealed class SsmAccessTests : IDisposable
     }
 
     [Fact]
+    public async Task Write_WhoseSendCommandTimesOut_IsNotTakenForAConnectTimeout()
+    {
+        using var node = new ScriptedNode(201, "{}");
+        _bastion.AfterSend = _ => throw new TaskCanceledException("timed out", new TimeoutException());
+        var nodes = new NodeFailover(_http, [node.Address, node.Address]);
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => nodes.SendAsync(new(HttpMethod.Post, $"{node.Address}i/_doc"), default));
+
+        Assert.Single(node.Requests);
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Read_AnswerOfSendCommandLost_IsAskedAgain()
     {

@@ -2,7 +2,7 @@ using System.Xml.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
-namespace Build.Tests.Documents;
+namespace Quorum.Testing;
 
 /// <summary>
 /// A build with custom code in <c>build/</c> or <c>infra/</c>, in a copy of the repository. It uses symbolic links to the assemblies of
@@ -45,16 +45,23 @@ internal sealed class CompiledBuild
             File.CreateSymbolicLink(copy.At($"{Output}/{Path.GetFileName(entry)}"), entry);
     }
 
+    private IEnumerable<string> ProjectUsings =>
+        XDocument.Load(_copy.At(Project)).Descendants("Using").SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
+
     /// <summary>Returns the compiler's errors for a program that may use nothing but .NET itself.</summary>
     public static IEnumerable<Diagnostic> ErrorsOfSingleFile(string code) =>
         CreateCompilation("program", OutputKind.ConsoleApplication, [code], packages: []).GetDiagnostics().Where(IsError);
 
     /// <summary>Compiles the text of a <c>build/Build.cs</c>. Call it before the first run.</summary>
     /// <param name="references">Assemblies to reference in addition to those that a team can use.</param>
-    public void CompileBuild(string code, params string[] references)
+    public void CompileBuild(string code, params string[] references) =>
+        Compile("_build", OutputKind.ConsoleApplication, [code, GlobalUsings(ProjectUsings)], [.. PublicAssemblies, .. references]);
+
+    /// <summary>Compiles the repository's own <c>build/Build.cs</c> together with more files of that folder.</summary>
+    public void CompileBuildWith(params string[] files)
     {
-        var usings = XDocument.Load(_copy.At(Project)).Descendants("Using").SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
-        Compile("_build", OutputKind.ConsoleApplication, [code, GlobalUsings(usings)], [.. PublicAssemblies, .. references]);
+        var build = File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs"));
+        Compile("_build", OutputKind.ConsoleApplication, [build, .. files, GlobalUsings(ProjectUsings)], PublicAssemblies);
     }
 
     /// <summary>Compiles the text of an <c>infra/Program.cs</c>.</summary>
