@@ -29,7 +29,6 @@ $program = [IO.Path]::Combine($root, 'build', 'bin', 'Debug', '_build.dll')
 $temp = [IO.Path]::Combine($root, '.nuke', 'temp')
 $state = Join-Path $temp 'build.inputs.ps1'
 $packages = Join-Path $temp 'packages'
-$progress = Join-Path $temp 'progress.log'
 
 try { [void][IO.Directory]::CreateDirectory($temp) }
 catch { Fail $unusable @("$temp cannot be created: make $root writable.") }
@@ -182,50 +181,10 @@ function Invoke-Quietly([string] $file, [string[]] $arguments) {
 }
 
 # ---- compiling
-function Read-Progress {
-    if (-not [IO.File]::Exists($progress)) { return '' }
-    $reader = New-Object IO.StreamReader ([IO.File]::Open($progress, 'Open', 'Read', 'ReadWrite'))
-    try { return $reader.ReadToEnd() } finally { $reader.Dispose() }
-}
-
-function Measure-CachedPackages {
-    $userHome = if ($env:DOTNET_CLI_HOME) { $env:DOTNET_CLI_HOME } else { [Environment]::GetFolderPath('UserProfile') }
-    $cache = if ($env:NUGET_PACKAGES) { $env:NUGET_PACKAGES } else { [IO.Path]::Combine($userHome, '.nuget', 'packages') }
-    try { return @([IO.Directory]::GetDirectories($cache) | ForEach-Object { [IO.Directory]::GetDirectories($_) }).Count }
-    catch { return 0 }
-}
-
-# Until the process ends. A terminal gets one line, redrawn every second; a log gets a line now and then.
-function Show-Progress([Diagnostics.Process] $process, [int] $total) {
-    $inPlace = -not [Console]::IsErrorRedirected -and $env:TERM -ne 'dumb'
-    $every, $format = if ($inPlace) { 1000, "`r  {0,-38}`r" } else { 10000, "  {0}`n" }
-    $watch = [Diagnostics.Stopwatch]::StartNew()
-    $cached = Measure-CachedPackages
-    while (-not $process.WaitForExit($every)) {
-        $log = Read-Progress
-        $compiled = [regex]::Matches($log, ' -> ').Count
-        $fetched = (Measure-CachedPackages) - $cached
-        if ($compiled -gt 0) {
-            if ($total -eq 0) {
-                $total = if ($log -match 'of (\d+) projects') { $Matches[1] } else { [regex]::Matches($log, 'Restored ').Count }
-            }
-            $text = "projects compiled: $compiled"
-            if ($total -ge $compiled) { $text += " of $total" }
-        }
-        elseif ($fetched -gt 0) { $text = "packages fetched: $fetched" }
-        else { $text = 'reading the projects' }
-        [Console]::Error.Write(($format -f "$text ($([int]$watch.Elapsed.TotalSeconds) s)"))
-    }
-    if ($inPlace) { [Console]::Error.Write(($format -f '')) }
-}
-
 function Invoke-Compile([string] $verb, [string] $compileMode) {
-    $projects = [regex]::Matches((Read-Progress), ' -> ').Count # of the last compile
-    [IO.File]::Delete($progress)
     $start = New-Object Diagnostics.ProcessStartInfo -Property @{
         FileName = $script:dotnet
-        Arguments = "$verb $project -nologo -v:q -tl:off -nodeReuse:false -clp:NoSummary;ErrorsOnly " +
-            '-flp:LogFile=.nuke/temp/progress.log;Verbosity=minimal -p:Configuration=Debug'
+        Arguments = "$verb $project -nologo -v:m -tl:off -nodeReuse:false -clp:NoSummary -p:Configuration=Debug"
         WorkingDirectory = $root
         UseShellExecute = $false
         RedirectStandardOutput = $true
@@ -238,9 +197,13 @@ function Invoke-Compile([string] $verb, [string] $compileMode) {
     foreach ($name in $tuning.Keys) { $start.Environment["DOTNET_$name"] = $tuning[$name] }
     $process = [Diagnostics.Process]::Start($start)
     try {
-        $output, $errors = $process.StandardOutput.ReadToEndAsync(), $process.StandardError.ReadToEndAsync()
-        Show-Progress $process $projects
-        return @{ Code = $process.ExitCode; Output = @(($output.Result + $errors.Result).TrimEnd() -split '\r?\n') }
+        $errors = $process.StandardError.ReadToEndAsync()
+        $output = while ($null -ne ($line = $process.StandardOutput.ReadLine())) {
+            if ($line -match '^  (Restored |.* -> .*[.]dll$)') { [Console]::Error.WriteLine($line.Replace($root + [IO.Path]::DirectorySeparatorChar, '')) }
+            $line
+        }
+        $process.WaitForExit()
+        return @{ Code = $process.ExitCode; Output = @($output) + @($errors.Result -split '\r?\n' -ne '') }
     }
     finally {
         if (-not $process.HasExited) { $process.Kill() }
@@ -249,7 +212,7 @@ function Invoke-Compile([string] $verb, [string] $compileMode) {
 }
 
 function Show-Errors([string[]] $output) {
-    $lines = @($output | Where-Object { $_ -match '(error|warning) [A-Z]+[0-9]+' } |
+    $lines = @($output | Where-Object { $_ -match 'error [A-Z]+[0-9]+' } |
         ForEach-Object { ($_.Trim() -replace ' \[[^\]]*proj\]$', '').Replace($root + [IO.Path]::DirectorySeparatorChar, '') } | Sort-Object -Unique)
     if ($lines.Count -eq 0) { $lines = $output }
     foreach ($line in $lines) { [Console]::Error.WriteLine($line) }

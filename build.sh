@@ -32,7 +32,6 @@ state=$temp/build.inputs    # header and input files of the last good compile; i
 content=$temp/build.content # checksums of the same
 packages=$temp/packages
 no_icu=$temp/no-icu         # exists where the SDK starts only without its culture data
-progress=$temp/progress.log # MSBuild adds a line for each project that it has restored or compiled
 
 # ---- the environment -----------------------------------------------------------------------------------------------------------------
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 NUKE_TELEMETRY_OPTOUT=1
@@ -195,58 +194,24 @@ choose_packages() {
 # ---- compiling -----------------------------------------------------------------------------------------------------------------------
 # In the root, for global.json; without our lock's descriptor, which a compiler server would keep.
 compile() { # verb, log
-  local projects
-  projects=$(logged ' -> ') # of the last compile
-  rm -f "$progress"
-  # Nothing goes through the pipe. It closes when the compiler has ended.
-  { run_msbuild "$@" || exit; } | show_progress "${projects:-0}" >&2
+  local line
+  # MSBuild prints a line for each project that it has restored or compiled. Its errors are shown later, each of them once.
+  run_msbuild "$1" 2>&1 </dev/null 9>&- | while IFS= read -r line || [ -n "$line" ]; do
+    printf '%s\n' "$line"
+    case $line in '  Restored '* | '  '*' -> '*.dll) printf '%s\n' "${line//"$root"\//}" >&2 ;; esac
+  done >"$2"
 }
 
-run_msbuild() ( # verb, log
+run_msbuild() ( # verb
   # The compiler is tuned for a long life. In a short one, it spends a third of its time on optimising itself and collecting garbage.
   export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3000 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=4000000
   export DOTNET_CLI_UI_LANGUAGE=en RunAnalyzers=$analyzers
-  cd "$root" && "$dotnet" "$1" "$project" -nologo -v:q -tl:off -nodeReuse:false '-clp:NoSummary;ErrorsOnly' \
-    '-flp:LogFile=.nuke/temp/progress.log;Verbosity=minimal' -p:Configuration=Debug >"$2" 2>&1 </dev/null 9>&-
+  cd "$root" && "$dotnet" "$1" "$project" -nologo -v:m -tl:off -nodeReuse:false -clp:NoSummary -p:Configuration=Debug
 )
-
-logged() { grep -c "$1" "$progress" 2>/dev/null || true; }
-
-cached_packages() (
-  shopt -s nullglob
-  set -- "${NUGET_PACKAGES:-${DOTNET_CLI_HOME:-${HOME:-}}/.nuget/packages}"/*/*/.nupkg.metadata
-  echo $#
-)
-
-# Until its input ends. A terminal gets one line, redrawn every second; a log gets a line now and then.
-show_progress() { # number of projects, 0 when unknown
-  local total=$1 began=$SECONDS looked=$SECONDS every=10 format='  %s\n' cached fetched compiled text
-  if [ -t 2 ] && [ "${TERM:-dumb}" != dumb ]; then every=1 format='\r\033[K  %s'; fi
-  cached=$(cached_packages)
-  # In bash 3.2, only the time tells a timeout from the end of the input.
-  while read -r -t "$every" _ || [ $((SECONDS - looked)) -ge "$every" ]; do
-    compiled=$(logged ' -> ')
-    fetched=$(($(cached_packages) - cached))
-    if [ "${compiled:-0}" -gt 0 ]; then
-      [ "$total" -gt 0 ] || total=$(sed -n 's/.* of \([0-9]*\) projects .*/\1/p' "$progress")
-      [ -n "$total" ] || total=$(logged 'Restored ')
-      text="projects compiled: $compiled"
-      [ "$total" -lt "$compiled" ] || text="$text of $total"
-    elif [ "$fetched" -gt 0 ]; then
-      text="packages fetched: $fetched"
-    else
-      text='reading the projects'
-    fi
-    # shellcheck disable=SC2059 # one of the two formats above
-    printf "$format" "$text ($((SECONDS - began)) s)"
-    looked=$SECONDS
-  done
-  [ "$every" -gt 1 ] || printf '\r\033[K'
-}
 
 show_errors() {
-  if grep -qE '(error|warning) [A-Z]+[0-9]+' "$1"; then
-    grep -E '(error|warning) [A-Z]+[0-9]+' "$1" | sed -e 's/^ *//' -e 's/ \[[^]]*proj\]$//' -e "s|^$root/||" | LC_ALL=C sort -u >&2
+  if grep -qE 'error [A-Z]+[0-9]+' "$1"; then
+    grep -E 'error [A-Z]+[0-9]+' "$1" | sed -e 's/^ *//' -e 's/ \[[^]]*proj\]$//' -e "s|^$root/||" | LC_ALL=C sort -u >&2
   else
     cat "$1" >&2
   fi

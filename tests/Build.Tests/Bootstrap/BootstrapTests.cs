@@ -333,16 +333,16 @@ public sealed class BootstrapTests
     public async Task Compile_ThatTakesLong_SaysHowFarItIs(string script)
     {
         using var tree = Tree(script);
-        var hold = tree.Write("fake/progress.txt", "  Restored a\n  Restored b\n  Restored c\n  a -> a.dll\n");
+        var hold = tree.Write("fake/progress.txt", $"  Restored a\na.cs(1,1): warning CS0168\n  a -> {tree.Repository}/a.dll\n");
         var start = tree.Start(Path.Combine(tree.Repository, script), tree.Repository, null);
         string[] errorsOnly = ["-c", "exec \"$@\" 2>&1 >/dev/null", "sh", start.FileName];
         foreach (var (at, word) in errorsOnly.Index()) start.ArgumentList.Insert(at, word);
         start.FileName = "/bin/sh";
 
-        var result = await ProcessRun.RunAsync(start, ("projects compiled", _ => Task.Run(() => File.Delete(hold))));
+        var result = await ProcessRun.RunAsync(start, ("a.dll", _ => Task.Run(() => File.Delete(hold))));
 
         Assert.True(result.ExitCode == 0, result.All);
-        Assert.Matches(@"\n  projects compiled: 1 of 3 \(\d+ s\)\n", result.Output);
+        Assert.Contains("\n  Restored a\n  a -> a.dll\n", result.Output, StringComparison.Ordinal);
     }
 
     [Fact]

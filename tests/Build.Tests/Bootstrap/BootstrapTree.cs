@@ -13,7 +13,7 @@ internal sealed class BootstrapTree : IDisposable
         #!/bin/sh
         # calls: one line per call. no-sdk: --version fails. restore.txt, compile.txt: what restore and build print before they fail.
         # NAME.env: the environment of a call. elsewhere: build succeeds without writing the program.
-        # progress.txt: what build logs; it goes on until the file is gone. crash.txt: what the runtime prints before it aborts.
+        # progress.txt: what build prints; it goes on until the file is gone. crash.txt: what the runtime prints before it aborts.
         fake=${0%/*}
         env >"$fake/${1##*/}.env"
         if [ -f "$fake/crash.txt" ] && [ "${DOTNET_SYSTEM_GLOBALIZATION_INVARIANT:-}" != 1 ]; then cat "$fake/crash.txt" >&2; exit 134; fi
@@ -28,7 +28,7 @@ internal sealed class BootstrapTree : IDisposable
             echo "build $QUORUM_PACKAGES" >>"$fake/calls"
             mkdir "$fake/compiling" 2>/dev/null || echo overlap >>"$fake/calls"
             if [ -f "$fake/slow" ]; then sleep 0.5; fi
-            if [ -f "$fake/progress.txt" ]; then cp "$fake/progress.txt" .nuke/temp/progress.log; fi
+            if [ -f "$fake/progress.txt" ]; then cat "$fake/progress.txt"; fi
             while [ -f "$fake/progress.txt" ]; do sleep 0.2; done
             rmdir "$fake/compiling"
             if [ -f "$fake/compile.txt" ]; then cat "$fake/compile.txt"; exit 1; fi

@@ -31,7 +31,7 @@ public sealed class RealCompileTests
         var first = await RunAsync("a b", "c");
         Assert.True(first.ExitCode == 2, first.All);
         Assert.Equal("got a b|c", Assert.Single(first.Lines, x => x.Length > 0));
-        Assert.Matches("(?s)Restored .*_build -> ", File.ReadAllText(folder.At(".nuke/temp/progress.log")));
+        Assert.Matches("(?s)Restored .*_build -> ", first.Error);
         var second = await RunAsync("x");
         Assert.Equal(1, second.ExitCode);
         Assert.Equal("", second.Error);
