@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
+using CliWrap;
 using Quorum.Foundation;
 using Quorum.Testing;
 
@@ -35,44 +37,48 @@ internal static class DotNet
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
         };
-        foreach (var name in ExcludedVariables) start.Environment.Remove(name);
-        start.Environment["NO_COLOR"] = "1";
-        foreach (var (name, value) in RuntimeTuning.Variables) start.Environment[name] = value;
-        // On a busy machine, dotnet new can fail to lock its packages.json. It needs no lock here, because its template cache is private.
-        if (start.ArgumentList.FirstOrDefault() == "new") start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+        foreach (var (name, value) in VariablesFor(start.ArgumentList)) start.Environment[name] = value;
         return start;
     }
 
     public static async Task<(int Exit, string Output)> RunToolAsync(string tool, string folder, IEnumerable<string> arguments)
     {
-        var start = StartInfoOf(tool, folder, arguments);
+        string[] words = [.. arguments];
+        var variables = VariablesFor(words);
         // The .NET SDK's defaults suit long-running processes. These values suit short runs, and build.sh uses them for the compiler too.
-        start.Environment["DOTNET_TC_CallCountThreshold"] = "3000";
-        start.Environment["DOTNET_gcServer"] = start.Environment["DOTNET_gcConcurrent"] = "0";
-        start.Environment["DOTNET_GCgen0size"] = "4000000";
-        using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
-        process.StandardInput.Close();
-        var output = new StringBuilder();
-        process.OutputDataReceived += OnLine;
-        process.ErrorDataReceived += OnLine;
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        variables["DOTNET_TC_CallCountThreshold"] = "3000";
+        variables["DOTNET_gcServer"] = variables["DOTNET_gcConcurrent"] = "0";
+        variables["DOTNET_GCgen0size"] = "4000000";
+
+        var lines = new ConcurrentQueue<string>();
+        var output = PipeTarget.ToDelegate(lines.Enqueue, Encoding.UTF8);
+        var command = Cli.Wrap(tool)
+            .WithArguments(words)
+            .WithWorkingDirectory(folder)
+            .WithEnvironmentVariables(variables)
+            .WithStandardOutputPipe(output)
+            .WithStandardErrorPipe(output)
+            .WithValidation(CommandResultValidation.None);
         using var timeout = new CancellationTokenSource(TimeLimit);
         try
         {
-            await process.WaitForExitAsync(timeout.Token);
+            var result = await command.ExecuteAsync(timeout.Token);
+            return (result.ExitCode, string.Join(Environment.NewLine, lines));
         }
         catch (OperationCanceledException)
         {
-            process.Kill(entireProcessTree: true);
-            return (-1, $"{output}{Environment.NewLine}timed out after {TimeLimit.TotalMinutes:0} minutes");
+            return (-1, string.Join(Environment.NewLine, lines.Append($"timed out after {TimeLimit.TotalMinutes:0} minutes")));
         }
+    }
 
-        return (process.ExitCode, output.ToString());
-
-        void OnLine(object _, DataReceivedEventArgs received)
-        {
-            lock (output) output.AppendLine(received.Data);
-        }
+    /// <returns>The variables to change. Null removes a variable.</returns>
+    private static Dictionary<string, string?> VariablesFor(IEnumerable<string> arguments)
+    {
+        var variables = ExcludedVariables.ToDictionary(name => name, string? (_) => null);
+        variables["NO_COLOR"] = "1";
+        foreach (var (name, value) in RuntimeTuning.Variables) variables[name] = value;
+        // On a busy machine, dotnet new can fail to lock its packages.json. It needs no lock here, because its template cache is private.
+        if (arguments.FirstOrDefault() == "new") variables["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+        return variables;
     }
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.IO.Compression;
+using CliWrap;
+using CliWrap.Buffered;
 using Docker.DotNet.Models;
 using Quorum.Base.Clients.Docker;
 using Quorum.Features.Images.Content;
@@ -98,52 +99,28 @@ internal sealed class BuildKit(string dockerCommand)
     private async Task<(int ExitCode, string Output)> RunAsync(
         string[] arguments, CancellationToken cancellation, Stream? archive = null, Action<string>? log = null)
     {
-        using var process = new Process();
-        process.StartInfo = new(dockerCommand, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
+        var command = Cli.Wrap(dockerCommand)
+            .WithArguments(arguments)
             // These variables select the Docker engine's built-in BuildKit, regardless of the user's default builder.
-            Environment = { ["DOCKER_BUILDKIT"] = "1", ["BUILDX_BUILDER"] = null },
-        };
+            .WithEnvironmentVariables(variables => variables.Set("DOCKER_BUILDKIT", "1").Set("BUILDX_BUILDER", null))
+            .WithStandardInputPipe(archive is null ? PipeSource.Null : Compressed(archive))
+            .WithStandardErrorPipe(log is null ? PipeTarget.Null : PipeTarget.ToDelegate(log))
+            .WithValidation(CommandResultValidation.None);
         try
         {
-            process.Start();
+            var result = await command.ExecuteBufferedAsync(cancellation);
+            return (result.ExitCode, result.StandardOutput.Trim());
         }
         catch (Win32Exception)
         {
             return (NotInstalledExitCode, "");
         }
-
-        try
-        {
-            var sendTask = archive is null
-                ? Task.CompletedTask
-                : SendAsync(archive, process.StandardInput.BaseStream, cancellation);
-            var output = process.StandardOutput.ReadToEndAsync(cancellation);
-            while (await process.StandardError.ReadLineAsync(cancellation) is { } line) log?.Invoke(line);
-
-            await Task.WhenAll(sendTask, process.WaitForExitAsync(cancellation));
-            return (process.ExitCode, (await output).Trim());
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
-        }
     }
 
     // The archive is compressed, because buildx mistakes some uncompressed archives for a Dockerfile.
-    private static async Task SendAsync(Stream archive, Stream input, CancellationToken cancellation)
+    private static PipeSource Compressed(Stream archive) => PipeSource.Create(async (input, cancellation) =>
     {
-        try
-        {
-            await using var compressed = new GZipStream(input, CompressionLevel.Fastest);
-            await archive.CopyToAsync(compressed, cancellation);
-        }
-        catch (IOException)
-        {
-            // The docker command exited before reading the entire archive. Its output explains why.
-        }
-    }
+        await using var compressed = new GZipStream(input, CompressionLevel.Fastest, leaveOpen: true);
+        await archive.CopyToAsync(compressed, cancellation);
+    });
 }

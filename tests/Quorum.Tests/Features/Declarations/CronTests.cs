@@ -21,8 +21,14 @@ public sealed class CronTests
     [InlineData("0 0 0 1W 8 ?", "2026-08-03 00:00")]
     [InlineData("0 0 0 ? * 6#3", "2026-01-16 00:00")]
     [InlineData("0 0 0 ? * 2L", "2026-01-26 00:00")]
+    [InlineData("0 0/60 * * * ?", "2026-01-15 13:00")]
+    [InlineData("0 0 0/24 * * ?", "2026-01-16 00:00")]
+    [InlineData("0 0 3 ? JANUARY MONDAY", "2026-01-19 03:00")]
+    [InlineData("0 30 1 * * ? * Europe/Berlin", "2026-01-16 01:30")]
     [InlineData("6h", "2026-01-15 18:00")]
     [InlineData("0 0 0 30 2 ?", null)]
+    [InlineData("0 0 0 ? * 8#2", null)]
+    [InlineData("0 0 0 * * ? 20266", null)]
     public void Schedule_ThatIsValid_HasItsNextRun(string schedule, string? next)
     {
         var cron = new Cron(schedule);
@@ -36,7 +42,13 @@ public sealed class CronTests
     [InlineData("30 1 * * *", "has 5 of the 6 fields")]
     [InlineData("0 0 0 * * *", "must have ?")]
     [InlineData("0 0 0 ? * ?", "must have ?")]
-    [InlineData("0 0 1,24 * * ?", "has the hour 24")]
+    [InlineData("0 0 0 1,L * ?", "has the day 1,L")]
+    [InlineData("L 0 0 * * ?", "has the second L")]
+    [InlineData("0 0 7/#7 * * ?", "has the hour 7/#7")]
+    [InlineData("0 0 1--1 * * ?", "has the hour 1--1")]
+    [InlineData("0 0 0 * , ?", "has the month ,")]
+    [InlineData("0 */60 * * * ?", "has the minute */60")]
+    [InlineData("0 0 1,24 * * ?", "has the hour 1,24")]
     [InlineData("0 0 0 ? * 0-5", "has the weekday 0")]
     public void Schedule_ThatIsInvalid_ReportsWhyAndNeverRuns(string schedule, string problem)
     {

@@ -2,6 +2,8 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
 using Amazon.SimpleSystemsManagement.Model;
+using CliWrap;
+using CliWrap.Buffered;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 
@@ -126,12 +128,8 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// <returns>Null if the plugin prints no version.</returns>
     private async Task<Version?> VersionAsync(CancellationToken cancellation)
     {
-        var start = new ProcessStartInfo(File, ["--version"]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync(cancellation);
-        var output = await process.StandardOutput.ReadToEndAsync(cancellation);
-        await errors;
-        await process.WaitForExitAsync(cancellation);
-        return Version.TryParse(output.Trim(), out var version) ? version : null;
+        var command = Cli.Wrap(File).WithArguments("--version").WithValidation(CommandResultValidation.None);
+        var result = await command.ExecuteBufferedAsync(cancellation);
+        return Version.TryParse(result.StandardOutput.Trim(), out var version) ? version : null;
     }
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 
@@ -16,7 +15,6 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
     public static async Task<string?> RegionOfAsync(HttpClient s3, string bucket, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, $"/{bucket}");
-        request.Headers.Add("x-amz-content-sha256", Convert.ToHexStringLower(SHA256.HashData([])));
         try
         {
             using var answer = await s3.SendAsync(request, cancellation);

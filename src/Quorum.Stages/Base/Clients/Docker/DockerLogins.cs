@@ -1,7 +1,8 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
+using CliWrap;
+using CliWrap.Buffered;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Clients.Docker;
@@ -83,28 +84,21 @@ internal sealed class DockerLogins(Func<string, string?> readVariable)
 
     private static async Task<DockerLogin?> QueryHelperAsync(string helper, string server, CancellationToken cancellation)
     {
-        var start = new ProcessStartInfo($"docker-credential-{helper}", "get")
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
+        var command = Cli.Wrap($"docker-credential-{helper}")
+            .WithArguments("get")
+            .WithStandardInputPipe(PipeSource.FromString(server))
+            .WithValidation(CommandResultValidation.None);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(HelperTimeout);
-        using var process = Process.Start(start)!;
         try
         {
-            await process.StandardInput.WriteAsync(server);
-            process.StandardInput.Close();
-            var response = Parse<HelperResponse>(await process.StandardOutput.ReadToEndAsync(timeout.Token));
+            var result = await command.ExecuteBufferedAsync(timeout.Token);
+            var response = Parse<HelperResponse>(result.StandardOutput);
             return Login(server, response.Username, response.Secret);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             return null;
-        }
-        finally
-        {
-            process.Kill();
         }
     }
 

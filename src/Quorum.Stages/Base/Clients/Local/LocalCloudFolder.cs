@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using CliWrap;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 
@@ -88,11 +88,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     {
         if (!Directory.Exists(settings.LocalFolder)) return;
 
-        foreach (var point in MountPoints())
-        {
-            using var umount = Process.Start("umount", [point]);
-            await umount.WaitForExitAsync(cancellation);
-        }
+        var umount = Cli.Wrap("umount").WithValidation(CommandResultValidation.None);
+        foreach (var point in MountPoints()) await umount.WithArguments([point]).ExecuteAsync(cancellation);
 
         Directory.Delete(settings.LocalFolder, recursive: true);
     }
