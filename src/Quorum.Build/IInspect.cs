@@ -27,7 +27,7 @@ public interface IInspect : ILocalCloud, IPlan
     [Parameter("Curl: GET, HEAD, PUT, POST or DELETE; the last three need --curl-as and --confirm")]
     sealed string? CurlMethod => TryGetValue(() => CurlMethod);
 
-    [Parameter("Curl: the body, as JSON or as @FILE; a file keeps documents and passwords out of your shell's history")]
+    [Parameter("Curl: the body, as JSON or as @FILE of up to 128 MiB; a file keeps documents and passwords out of your shell's history")]
     sealed string? CurlBody => TryGetValue(() => CurlBody);
 
     [Parameter("Curl: the user to log in as (elastic, an application or a reader); defaults to a read-only user")]

@@ -77,6 +77,8 @@ internal sealed class BuildSession
 
     public async Task RunAsync(Command command)
     {
+        // The planned command has been checked, and keeps what it has read for that: a pipe can be read only once.
+        command = _plan.FirstOrDefault(planned => planned.GetType() == command.GetType()) ?? command;
         _running = command;
         using var hiddenFiles = HideUserAwsFiles();
         try

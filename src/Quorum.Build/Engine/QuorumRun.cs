@@ -191,6 +191,10 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         // build.ps1 passes the arguments through this variable. They can hold a document, which other programs must not inherit.
         Environment.SetEnvironmentVariable("QUORUM_COMMAND_LINE", null);
 
+        // Nuke crashes unless exactly one variable is named PATH, in any case. Programs use only PATH itself, except on Windows.
+        var pathNames = RunEnvironment.OfProcess().Keys.Where(name => name.Equals("PATH", StringComparison.OrdinalIgnoreCase));
+        foreach (var name in pathNames.Order(StringComparer.Ordinal).Skip(1)) Environment.SetEnvironmentVariable(name, null);
+
         // Enable BinaryFormatter, which .NET disables by default. Nuke 8 needs it to copy the settings of tools such as DotNetBuild.
         if (typeof(NukeBuild).Assembly.GetName().Version is { Major: 8 })
             AppContext.SetSwitch("System.Runtime.Serialization.EnableUnsafeBinaryFormatterSerialization", true);

@@ -82,7 +82,7 @@ internal sealed class NodeGroupReader
     private void ReadKey(NodeGroup group, JsonProperty member)
     {
         var path = $"{group.Name}.{member.Name}";
-        var property = NodeGroup.Keys.FirstOrDefault(key => key.Name == member.Name);
+        var property = NodeGroup.Keys.FirstOrDefault(key => key.Name.Equals(member.Name, StringComparison.OrdinalIgnoreCase));
         if (property is null)
         {
             AddProblem(path, $"expected one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
@@ -174,7 +174,7 @@ internal sealed class NodeGroupReader
 
     private IEnumerable<JsonProperty> Members(JsonElement json, string prefix)
     {
-        foreach (var sameNameMembers in json.EnumerateObject().GroupBy(member => member.Name))
+        foreach (var sameNameMembers in json.EnumerateObject().GroupBy(member => member.Name, StringComparer.OrdinalIgnoreCase))
         {
             if (sameNameMembers.Count() > 1) AddProblem(prefix + sameNameMembers.Key, "this key is given twice; remove the duplicate");
             yield return sameNameMembers.First();

@@ -9,6 +9,17 @@ namespace Build.Tests.BadInput;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class BadInputProcessTests
 {
+    [Fact]
+    public async Task Shell_WithPathInTwoSpellings_RunsTheBuild()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has only one spelling of a variable.");
+        await using var copy = new RepositoryCopy();
+
+        var run = await copy.RunWithAsync(new Dictionary<string, string?> { ["Path"] = "/a", ["path"] = "/b" }, ["LocalDown"]);
+
+        Assert.True(run.ExitCode == 0, run.All);
+    }
+
     /// <summary>arguments | environment NAME=VALUE or empty | what is said</summary>
     [Theory]
     [InlineData("Deploy --zone-count 2", "", "ZoneCount = 2: expected 3")]

@@ -37,6 +37,10 @@ public sealed class HintTests
     [InlineData("diff prod", "Plan --profile prod")]
     [InlineData("validate", "Plan")]
     [InlineData("Status --profile=prod", "Status --profile prod")]
+    [InlineData("Deploy slots-per-zone=3", "Deploy --slots-per-zone 3")]
+    [InlineData("Deploy SlotsPerZone=3 profile=prod", "Deploy --slots-per-zone 3 --profile prod")]
+    [InlineData("Deploy slots-per-zone 3", "Deploy --slots-per-zone 3")]
+    [InlineData("Deploy natGateways=one", "Deploy --infra-options natGateways=one")]
     [InlineData("Status --region eu-west-1", "Status --deploy-region eu-west-1")]
     [InlineData("Status --debug", "Status --verbosity verbose")]
     [InlineData("Snapshot --list", "Snapshot --snapshot-list")]
@@ -63,6 +67,16 @@ public sealed class HintTests
         Assert.StartsWith("correct the input", RefusalOf(typed).Remedy.ToString());
 
     [Theory]
+    [InlineData("Deploy --volume-size 100000")]
+    [InlineData("Deploy --volume-size 5")]
+    [InlineData("Deploy --slots-per-zone 300")]
+    [InlineData("Deploy --local-port 80")]
+    [InlineData("Deploy --zone-count 2")]
+    public void Number_OutOfRange_GetsNoCommandWithAnotherNumber(string typed) => Assert.StartsWith(
+        "correct the input", $"{Assert.Throws<InputException>(() => GivenSettings.Read(TestInput.Read(typed))).Remedy}");
+
+    [Theory]
+    [InlineData("""Curl /books/_doc/1 curl-body=hunter2""")]
     [InlineData("""Curl /books/_doc/1 -X PUT -d {"a":"hunter2"}""")]
     [InlineData("""Curl /books/_doc/1 -d{"hunter2":1}""")]
     [InlineData("""Curl /books/_doc/1 --data={"a":"hunter2"}""")]

@@ -72,22 +72,52 @@ public sealed class IneffectiveSettingTests
         Assert.Equal(ValuesBySetting.Count * 2, seenOutcomes.Count);
     }
 
-    [Fact]
-    public void Value_OfTheCommonFile_IsReportedUntilTheProfileUnsetsIt()
+    [Theory]
+    [InlineData("VolumeSize", "300", """{ "data": { "VolumeSize": 50 } }""")]
+    [InlineData("SlotsPerZone", "3", """{ "data": { "PerZone": 1 } }""")]
+    [InlineData("SlotInstanceType", "r6i.xlarge", """{ "data": { "InstanceType": "r6i.large" } }""")]
+    [InlineData("SlotInstanceType", "r6i.large", """{ "data": { "InstanceType": "t3.large" }, "master": { "InstanceType": "t3.large" } }""")]
+    public void Value_OfTheCommonFile_IsReportedUntilTheProfileUnsetsIt(string name, string value, string groups)
     {
-        const string groups = """ "NodeGroups": { "data": { "VolumeSize": 50 } } """;
+        var before = WithCommonValue(name, value, $$"""{ "NodeGroups": {{groups}} }""");
+        var after = WithCommonValue(name, value, $$"""{ "NodeGroups": {{groups}}, "{{name}}": null }""");
 
-        var reported = Assert.Single(ReportedProblems(TestInput.Read("", "", $"{{ {groups} }}")));
+        var reported = Assert.Single(ReportedProblems(before));
 
-        Assert.Equal(".nuke/parameters.json", reported.Place!.Name);
-        Assert.EndsWith($"write \"VolumeSize\": null in {TestInput.FileName}", reported.Right);
-        Assert.Empty(ReportedProblems(TestInput.Read("", "", $"{{ {groups}, \"VolumeSize\": null }}")));
+        Assert.Equal(ParameterFile.Common, reported.Place!.Name);
+        Assert.EndsWith($"write \"{name}\": null in {TestInput.FileName}", reported.Right);
+        Assert.Empty(ReportedProblems(after));
+        Assert.Equal(SlotsAsJson(GivenSettings.Read(before).Infra), SlotsAsJson(GivenSettings.Read(after).Infra));
     }
 
     [Fact]
-    public void Value_ThatAGroupTakes_CannotBeLeftOut() => Assert.Contains(
+    public void SlotInstanceType_ThatIsNull_LeavesTheMastersTheirOwnDefault() => Assert.Empty(ReportedProblems(TestInput.Read("", "", """
+        {
+          "SlotInstanceType": null,
+          "InfraOptions": { "masterInstanceType": "m6i.large" },
+          "NodeGroups": { "data": { "InstanceType": "r6i.large" }, "master": {} }
+        }
+        """)));
+
+    [Theory]
+    [InlineData("local")]
+    [InlineData("staging")]
+    [InlineData("prod")]
+    public void Value_ThatTheTemplateWrote_IsNotReported(string profile)
+    {
+        const string groups = """{ "data": { "PerZone": 1, "InstanceType": "r6i.large", "VolumeSize": 50 } }""";
+        string[] arguments = ["--profile", profile, "--node-groups", groups];
+        var input = TestInput.Read(arguments, "DEPLOY_ACCOUNT=123456789012|IMAGE_PLATFORM=linux/amd64");
+
+        Assert.Empty(ReportedProblems(input));
+    }
+
+    [Theory]
+    [InlineData("VolumeSize")]
+    [InlineData("SlotInstanceType")]
+    public void Value_ThatAGroupTakes_CannotBeLeftOut(string name) => Assert.Contains(
         "must be set",
-        Assert.Single(ReportedProblems(TestInput.Read("", "", """{ "NodeGroups": { "data": {} }, "VolumeSize": null }"""))).Right);
+        Assert.Single(ReportedProblems(TestInput.Read("", "", $$"""{ "NodeGroups": { "data": {} }, "{{name}}": null }"""))).Right);
 
     [Fact]
     public void DedicatedMasters_WithNodeGroups_IsReported() => Assert.Equal(
@@ -136,6 +166,14 @@ public sealed class IneffectiveSettingTests
         yield return (TestInput.FileName, InputFromFile(groups, name, value));
         yield return (variable, TestInput.Read("", $"{variable}={text}", file));
         yield return (InputPlace.CommandLine.Name, TestInput.Read($"--{option} {text}", "", file));
+    }
+
+    private static BuildInput WithCommonValue(string name, string value, string profile)
+    {
+        var common = JsonNode.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, ParameterFile.Common)))!;
+        common[name] = value;
+        var input = TestInput.Read("", "", profile);
+        return input.WithFiles!(path => path.EndsWith(TestInput.FileName, StringComparison.Ordinal) ? profile : $"{common}", []);
     }
 
     private static BuildInput InputFromFile(string groups, string name, string value)

@@ -146,7 +146,7 @@ public sealed class InputReaderTests
     [Theory]
     [InlineData("\"VolumeSize\": \"300\"", "JSON key = VolumeSize: already set on line 2;")]
     [InlineData("\"ZoneCuont\": \"3\"", "JSON key = ZoneCuont: not a parameter of this build; did you mean ZoneCount?")]
-    [InlineData("\"zone-count\": \"3\"", "did you mean ZoneCount?")]
+    [InlineData("\"zone-cont\": \"3\"", "did you mean ZoneCount?")]
     [InlineData("\"cluster\": { \"name\": \"x\" }", "JSON key = cluster: not a parameter of this build")]
     [InlineData("\"DryRun\": \"perhaps\"", "DryRun = perhaps: expected true or false")]
     [InlineData("\"SlotsPerZone\": [1, 2]", "SlotsPerZone = 1 2: expected one value")]

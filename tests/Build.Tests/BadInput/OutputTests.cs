@@ -31,6 +31,21 @@ public sealed class OutputTests(Ward fixture)
     }
 
     [Fact]
+    public async Task BodyAndSecret_FromAPipe_AreReadOnce()
+    {
+        const string write = "./build.sh Curl /notes/_doc/2 --curl-method PUT --curl-as elastic --confirm quorum-local";
+        const string keystore = "./build.sh Keystore --keystore-setting s3.client.other.session_token";
+
+        await OutputOfAsync($$"""echo '{"text":"café"}' | {{write}} --curl-body @/dev/stdin""");
+        await OutputOfAsync($"echo piped-value | {keystore} --keystore-file /dev/stdin");
+        var again = await OutputOfAsync($"echo other-value | {keystore} --keystore-file /dev/stdin");
+        await OutputOfAsync($"{keystore} --keystore-remove");
+
+        Assert.Contains("café", await OutputOfAsync("./build.sh Curl /notes/_doc/2 --curl-as elastic"));
+        Assert.Contains("stored s3.client.other.session_token", again);
+    }
+
+    [Fact]
     public async Task Document_ThatLooksLikeASecret_IsPrintedAsItIsExceptForAKnownSecret()
     {
         const string text = "postgres://u:p@db, Bearer 12345678, -----BEGIN PRIVATE KEY----- and";

@@ -22,7 +22,7 @@ public sealed class SchemaTests
     [InlineData(true, """{ "NodeGroups": null }""")]
     [InlineData(false, """{ "NodeGroups": [{ "data": {} }] }""")]
     [InlineData(false, """{ "NodeGroups": { "data": { "PerZone": 0 } } }""")]
-    [InlineData(false, """{ "NodeGroups": { "data": { "perZone": 1 } } }""")]
+    [InlineData(false, """{ "NodeGroups": { "data": { "PerZones": 1 } } }""")]
     [InlineData(false, """{ "NodeGroups": { "data": {}, "Hot": { "Roles": "data_hot" } } }""")]
     [InlineData(false, """{ "NodeGroups": { "data": {}, "hot": { "Roles": ["hot"] } } }""")]
     [InlineData(false, """{ "InfraOptions": { "keptSlots": "x" } }""")]
@@ -30,7 +30,8 @@ public sealed class SchemaTests
     [InlineData(false, """{ "SlotsPerZone": 31 }""")]
     [InlineData(false, """{ "VolumeSize": "100GB" }""")]
     [InlineData(false, """{ "ZoneCount": 2 }""")]
-    [InlineData(false, """{ "LocalRuntime": "Auto" }""")]
+    [InlineData(true, """{ "LocalRuntime": "Auto", "InfraOptions": { "natGateways": "One" } }""")]
+    [InlineData(false, """{ "LocalRuntime": "automatic" }""")]
     [InlineData(false, """{ "DryRun": "perhaps" }""")]
     [InlineData(false, """{ "Target": ["Deploi"] }""")]
     [InlineData(false, """{ "SkipRules": ["all"] }""")]
@@ -40,6 +41,16 @@ public sealed class SchemaTests
     public void Schema_OnAFile_AgreesWithTheReader(bool isValid, string file) => Assert.Equal(
         (isValid, isValid),
         (GivenSettings.AllProblems(TestInput.Read("", "", file)).Count == 0, Schema.Evaluate(JsonElement.Parse(file)).IsValid));
+
+    /// <summary>The completion of Nuke's global tool 9 and 10 throws on a parameter that has none of these types.</summary>
+    [Fact]
+    public void Parameter_InTheSchema_HasATypeThatNukeCompletes()
+    {
+        var schema = JsonElement.Parse(GivenSettings.Schema(TestInput.Build));
+        var parameters = schema.GetProperty("definitions").GetProperty("build").GetProperty("properties").EnumerateObject();
+
+        Assert.All(parameters, parameter => Assert.Matches("string|boolean|integer", $"{parameter.Value.GetProperty("type")}"));
+    }
 
     [Theory]
     [InlineData("local")]

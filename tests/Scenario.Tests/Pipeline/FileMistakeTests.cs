@@ -164,7 +164,7 @@ public sealed class FileMistakeTests : LabScenario
         var plan = (await Lab.RunAsync("Plan")).Output;
 
         Assert.Matches($"(?<!warning: ){path} line 3: .*conflict marker", plan);
-        Assert.Matches($"warning: {path} line 8: .*comment", plan);
+        Assert.Matches($"(?<!warning: ){path} line 8: .*comment", plan);
         Assert.DoesNotMatch($"{path} line [1249]", plan);
     }
 

@@ -66,8 +66,7 @@ public sealed class KeystoreTests : LabScenario
         Assert.Contains("does not know my_plugin.token", (await StoreAsync("my_plugin.token")).Output);
 
     [Theory]
-    [InlineData("FFFE61006200", "is UTF-16")]
-    [InlineData("FEFF00610062", "is UTF-16")]
+    [InlineData("61006200", "is not UTF-8")]
     [InlineData("30820001FF", "is binary")]
     [InlineData("6DFC6465", "is not UTF-8")]
     [InlineData("EFBBBF0D0A", "is empty")]
@@ -79,6 +78,20 @@ public sealed class KeystoreTests : LabScenario
             () => Lab.RunAsync($"Keystore --keystore-setting {SlackSetting} --keystore-file value"));
 
         Assert.Contains(cause, refused.Message);
+    }
+
+    [Theory]
+    [InlineData("FFFE61006200")]
+    [InlineData("FEFF00610062")]
+    public async Task File_InUtf16_StoresTheSameValueAsInUtf8(string hexContent)
+    {
+        const string command = $"Keystore --keystore-setting {SlackSetting} --keystore-file value";
+        File.WriteAllText(Lab.PathOf("value"), "ab");
+        await Lab.MustAsync(command);
+
+        File.WriteAllBytes(Lab.PathOf("value"), Convert.FromHexString(hexContent));
+
+        Assert.Contains("has this value already", (await Lab.MustAsync(command)).Output);
     }
 
     [Fact]

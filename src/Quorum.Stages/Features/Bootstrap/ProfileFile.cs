@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Bootstrap;
@@ -93,7 +94,9 @@ internal sealed partial class ProfileFile(string root, string profile)
     private Match? Member(Match opening, string key)
     {
         var tokens = Inside(opening).ToList();
-        return tokens.Skip(2).Where((_, place) => tokens[place + 1].Value == ":" && TextOf(tokens[place]) == key).FirstOrDefault();
+        return tokens.Skip(2).Where((_, place) => tokens[place + 1].Value == ":" && IsKey(tokens[place])).FirstOrDefault();
+
+        bool IsKey(Match name) => TypedText.Normalize(TextOf(name)) == TypedText.Normalize(key);
     }
 
     /// <summary>Returns the tokens of an object or a list up to its closing bracket. Of a nested one, only the brackets appear.</summary>

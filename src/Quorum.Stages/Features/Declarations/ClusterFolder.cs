@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Input.Text;
 using Quorum.Features.Declarations.Checks;
@@ -80,7 +78,8 @@ internal static class ClusterFolder
 
         var file = new SourceFile(text, findings);
         var kind = listedFile.Kind;
-        var root = kind.IsPlainTextFile(listedFile.Path) ? file.ReadPlainText(kind) : file.Read();
+        var isPlainText = kind.IsPlainTextFile(listedFile.Path) && !JsonText.IsPasted(text.Text);
+        var root = isPlainText ? file.ReadPlainText(kind) : file.Read();
         if (root is null) return [];
 
         var versionNumber = new Version(version.Major, version.Minor, version.Patch);
@@ -103,14 +102,10 @@ internal static class ClusterFolder
         var path = listedFile.Path;
         try
         {
-            using var file = File.OpenRead(Path.Combine(folder, path));
-
-            // Read past the size limit, so that an oversized file can still be parsed. If it is a template in the unsupported legacy
-            // format, the user learns that now, and not only after shrinking the file.
-            var max = listedFile.Kind.MaxBytes;
-            var bytes = ReadAtMost(file, 4 * max);
-            if (bytes.Length > max) RefuseIfLegacyTemplate(listedFile, bytes, findings);
-            return TextFile.Read(path, bytes, findings, max);
+            var fullPath = Path.Combine(folder, path);
+            var text = TextFile.Read(path, File.OpenRead(fullPath), findings, listedFile.Kind.MaxBytes);
+            if (text is null) RefuseIfLegacyTemplate(fullPath, listedFile, findings);
+            return text;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -119,20 +114,12 @@ internal static class ClusterFolder
         }
     }
 
-    /// <summary>Reads a file up to a size limit. It does not rely on the file's length, because a device or a pipe reports none.</summary>
-    private static byte[] ReadAtMost(Stream file, int limit)
+    /// <summary>Tells the user that an oversized template has the legacy format now, and not only after they have shrunk it.</summary>
+    private static void RefuseIfLegacyTemplate(string fullPath, ListedFile listedFile, Findings findings)
     {
-        using var buffer = MemoryPool<byte>.Shared.Rent(limit);
-        var span = buffer.Memory.Span[..limit];
-        var count = file.ReadAtLeast(span, limit, throwOnEndOfStream: false);
-        return span[..count].ToArray();
-    }
+        var text = TextFile.Read(listedFile.Path, File.OpenRead(fullPath), findings: new(), 4 * listedFile.Kind.MaxBytes);
+        if (text is null) return;
 
-    private static void RefuseIfLegacyTemplate(ListedFile listedFile, byte[] bytes, Findings findings)
-    {
-        var text = new TextFile(listedFile.Path, Encoding.UTF8.GetString(TextFile.WithoutBom(bytes)));
-
-        // Only part of this oversized file may have been read, which would look like a syntax error. Ignore syntax errors.
         var body = new SourceFile(text, findings: new()).Read();
         if (body is not null) PastedBody.RefuseLegacy(listedFile.Kind, body, new SourceFile(text, findings));
     }

@@ -72,9 +72,10 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
 
     private void CheckPatterns(Definition definition)
     {
+        var patterns = definition.Body["index_patterns"];
+        file.RefuseEach(patterns, IndexPattern.PastedProblem);
         if (!definition.Matches("quorum-")) return;
 
-        var patterns = definition.Body["index_patterns"];
         file.Refuse(patterns, "the pattern also matches the indices quorum-*, which Quorum uses to verify a roll", "narrow the pattern");
     }
 

@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
 using Quorum.Base.Input.Values;
+using Quorum.Features.Declarations.Checks;
 using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 
@@ -49,6 +50,8 @@ internal sealed class SettingReview(SourceFile file, Version version)
             if (value is JsonObject) continue;
 
             var name = path.StartsWith(PersistentPrefix, StringComparison.Ordinal) ? path[PersistentPrefix.Length..] : path;
+            if ($"{value}".Contains('*')) file.RefuseEach(value, IndexPattern.PastedProblem);
+
             var problem = CheckForbidden(name, value) ?? CheckForVersion(name, value!);
             if (problem is null) yield return new(new(Kind.Setting, name), value!, file.LocationOf(value!));
             else file.Refuse(value ?? file.PlaceOfEmpty(body, path), $"{name} {problem.What}", problem.Remedy);

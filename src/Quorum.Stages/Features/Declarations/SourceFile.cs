@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Base.Input.Settings;
 using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 using YamlDotNet.Core;
@@ -42,6 +41,14 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
 
     public void Refuse(JsonNode? node, string problem, Remedy remedy) => RefuseLine(LineOf(node), problem, remedy);
 
+    /// <summary>Refuses each item of a list, or a single value, for which the function returns a problem.</summary>
+    /// <param name="items">The items, if the caller has split the value in its own way.</param>
+    public void RefuseEach(JsonNode? value, Func<string, Problem?> problemWith, IEnumerable<string>? items = null)
+    {
+        foreach (var problem in (items ?? JsonTree.Texts(value)).Select(problemWith).OfType<Problem>())
+            Refuse(value, problem.What, problem.Remedy);
+    }
+
     public void Warn(JsonNode node, string problem, Remedy remedy) =>
         findings.Warn(file.Path, LineOf(node), problem, remedy);
 
@@ -49,7 +56,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
     public JsonObject? Read()
     {
         var isYaml = Path.GetExtension(file.Path).ToLowerInvariant() is ".yml" or ".yaml";
-        var root = isYaml ? ReadYaml() : ReadJson();
+        var root = isYaml && !JsonText.IsPasted(file.Text) ? ReadYaml() : ReadJson();
         if (!IsRefused && root is not JsonObject)
             Refuse(root, "the file does not contain an object", "write the body of the Elasticsearch PUT request");
 
@@ -75,7 +82,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
             return null;
         }
 
-        PlainTextReview.Check(file.Path, file.Lines, hasSynonyms: kind == Kind.Synonyms, findings);
+        new PlainTextReview(file.Path, file.Lines, findings).CheckConflicts();
         if (kind == Kind.Script) return new() { ["script"] = new JsonObject { ["lang"] = "mustache", ["source"] = file.Text } };
 
         var rules = from line in file.Lines
@@ -84,6 +91,9 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
                     select RecordLine(line.Number, new JsonObject { ["synonyms"] = rule });
         return new() { ["synonyms_set"] = new JsonArray([.. rules]) };
     }
+
+    public void CheckSynonyms(IEnumerable<JsonNode> rules) =>
+        new PlainTextReview(file.Path, rules.Select(rule => (LineOf(rule)!.Value, $"{rule["synonyms"]}")), findings).CheckSynonyms();
 
     /// <summary>Returns a value's line number. A value that was added after parsing gets its parent's line.</summary>
     private int? LineOf(JsonNode? node)
@@ -164,6 +174,8 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
         {
             case Scalar scalar when YamlScalar.TryRead(scalar, out var value):
                 if (YamlScalar.HasLeadingZero(scalar)) RefuseLeadingZeros(line);
+                if (scalar is { Style: ScalarStyle.Plain, Value: ['“' or '„' or '‘' or '«', _, .., '”' or '“' or '’' or '‘' or '»'] })
+                    RefuseLine(line, "YAML reads curly quotes as part of the value", "write straight quotes");
                 return RecordLine(line, value);
             case NodeEvent node when HasUnusableTag(node):
                 RefuseLine(

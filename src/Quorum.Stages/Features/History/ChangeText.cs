@@ -52,7 +52,7 @@ internal sealed class ChangeText(QuorumSettings settings, string? deployedCommit
         {
             var isSettingsFile = entry.Path == SettingsFile.Path;
             if (!isSettingsFile && !JvmOptions.IsOptionsFile(entry.Path)) continue;
-            if (TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), ignored) is not { } file) continue;
+            if (TextFile.Read(entry.Path, entry.Content.Open(), ignored) is not { } file) continue;
 
             if (isSettingsFile)
             {

@@ -21,14 +21,15 @@ internal static class FileItems
         // Problems in the files are ignored here, because BuildImage reports them.
         var ignored = new Findings();
         var context = ProfilesSettings.Apply(BuildContext.ReadWhatIsThere(settings.ImageFolder), settings, ignored);
-        var dockerfile = new Dockerfile(Encoding.UTF8.GetString(TextFile.WithoutBom(context.Dockerfile)));
+        var dockerfile = new Dockerfile(context.DockerfileText);
         var folder = $"images/{settings.Product}";
 
         yield return FileItem(folder, BuildContext.DockerfileName, new(context.Dockerfile));
 
         // The plugin list is included even if .dockerignore excludes it.
         var pluginListPath = Path.Combine(settings.ImageFolder, PluginList.FileName);
-        yield return FileItem(folder, PluginList.FileName, new(File.Exists(pluginListPath) ? File.ReadAllBytes(pluginListPath) : []));
+        var pluginList = new FileContent(File.Exists(pluginListPath) ? File.ReadAllBytes(pluginListPath) : []);
+        yield return FileItem(folder, PluginList.FileName, pluginList.AsUtf8());
 
         var copied = CopiedFiles.Select(ImageKind.Elasticsearch, context, IsCopied, ignored);
         foreach (var entry in ConfigFolder.WithLinkedFiles(copied).Entries.Where(entry => entry.Kind == ContextKind.File))
@@ -75,7 +76,7 @@ internal static class FileItems
 
     private static IEnumerable<(Item, string)> NodeSettings(ContextEntry entry, Findings findings)
     {
-        var file = TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), findings);
+        var file = TextFile.Read(entry.Path, entry.Content.Open(), findings);
         var settings = file is null ? [] : SettingsFile.Read(file, findings);
         return settings.Select(setting => (new Item(ItemKind.NodeSetting, setting.Name), Manifest.Hash(setting.Values)));
     }

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Input.Text;
@@ -119,14 +118,13 @@ internal sealed partial record ImageSource(
     {
         // Check the Dockerfile's encoding only if it contains NUL bytes, which indicate UTF-16. A strict UTF-8 check would reject Latin-1
         // comments, which Docker accepts.
-        var hasNul = context.Dockerfile.Contains((byte)0);
-        var wrongEncoding = hasNul ? TextFile.FindEncodingError(context.Dockerfile) : null;
-        if (wrongEncoding is { } invalid)
-            findings.Refuse(BuildContext.DockerfileName, invalid.Line, invalid.Problem, "save the file as UTF-8");
+        var text = context.DockerfileText;
+        if (text.Contains('\0'))
+            findings.Refuse(BuildContext.DockerfileName, TextFile.FirstGarbledLine(text), TextFile.GarbledProblem, TextFile.GarbledRemedy);
 
         // Without a readable Dockerfile, nothing else can be checked.
         findings.ThrowIfErrors();
-        return Encoding.UTF8.GetString(TextFile.WithoutBom(context.Dockerfile));
+        return text;
     }
 
     // Snapshots on AWS go to S3, which needs a plugin before Elasticsearch 8.0. The plugin is added only to the official image, because a

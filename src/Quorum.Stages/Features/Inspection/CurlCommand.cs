@@ -36,7 +36,9 @@ internal sealed record CurlCommand(
     public override bool IsRecorded => false;
 
     // The body may come from a pipe, which can be read only once.
-    private CurlRequest Request => field ??= CurlRequest.Read(CurlPath, CurlMethod, CurlBody);
+    private string? BodyText => field ??= CurlRequest.ReadBody(CurlBody);
+
+    private CurlRequest Request => field ??= CurlRequest.Of(CurlPath, CurlMethod, BodyText);
 
     /// <summary>Names everything that a write without a user lacks, so that the user's next attempt is not refused again.</summary>
     private string MissingOptions
@@ -51,7 +53,7 @@ internal sealed record CurlCommand(
         }
     }
 
-    public override void Check() => CurlRequest.Check(CurlMethod, CurlBody, CurlAs, MissingOptions);
+    public override void Check() => CurlRequest.Check(CurlMethod, CurlBody, () => BodyText, CurlAs, MissingOptions);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {

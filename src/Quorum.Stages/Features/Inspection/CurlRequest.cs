@@ -1,5 +1,6 @@
 using System.Text;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Features.Logins;
 using Quorum.Foundation;
 
@@ -9,6 +10,9 @@ namespace Quorum.Features.Inspection;
 /// <param name="Path">The path, including any query string. The leading slash is optional.</param>
 internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body = null)
 {
+    /// <summary>This is more than the 100 MB that Elasticsearch accepts by default.</summary>
+    private const int MaxBodyMiB = 128;
+
     private static readonly string[] Methods = ["GET", "HEAD", "PUT", "POST", "DELETE"];
 
     public bool Writes => IsWrite(Method.Method);
@@ -24,10 +28,11 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
     /// </summary>
     public static bool IsWrite(string? method) => method?.ToUpperInvariant() is not (null or "GET" or "HEAD");
 
+    /// <param name="readBody">Returns the result of <see cref="ReadBody"/>.</param>
     /// <param name="missingOptions">What to say of a write that has no user.</param>
     /// <exception cref="InputException">An option is invalid. The message lists every problem, but never includes the request
     /// body.</exception>
-    public static void Check(string? method, string? body, string? user, string missingOptions)
+    public static void Check(string? method, string? body, Func<string?> readBody, string? user, string missingOptions)
     {
         var problems = new List<InputProblem>();
         if (method is not null && !Methods.Contains(method.ToUpperInvariant()))
@@ -38,8 +43,8 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
         var nameError = user is null ? null : Account.NameProblem(user);
         if (nameError is not null) problems.Add(new("CurlAs", user!, $"expected {nameError}"));
 
-        if (body is ['@', .. var file] && !File.Exists(file))
-            problems.Add(new("CurlBody", body, "the file does not exist; check the path after the @"));
+        if (body is ['@', .. var file] && FileProblem(file, readBody) is { } fileProblem)
+            problems.Add(new("CurlBody", body, fileProblem));
         else if (body is not (null or ['@' or '{' or '[', ..]))
             problems.Add(new(
                 "CurlBody",
@@ -50,9 +55,12 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
     }
 
     /// <param name="body">The request body, or <c>@</c> followed by the name of a file that contains it.</param>
-    public static CurlRequest Read(string? path, string? method, string? body)
+    /// <returns>Null if there is no body, or if the file is too large.</returns>
+    public static string? ReadBody(string? body) =>
+        body is ['@', .. var file] ? TextFile.Decode(File.OpenRead(file), MaxBodyMiB << 20) : body;
+
+    public static CurlRequest Of(string? path, string? method, string? text)
     {
-        var text = body is ['@', .. var file] ? File.ReadAllText(file) : body;
         var bytes = text is null ? null : Encoding.UTF8.GetBytes(text);
         return new(HttpMethod.Parse((method ?? "GET").ToUpperInvariant()), path ?? "/", bytes);
     }
@@ -69,4 +77,20 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
 
     /// <summary>Returns the method and the path. The query string is omitted, because it can contain a request body.</summary>
     public override string ToString() => $"{Method} /{Path.TrimStart('/').Split('?')[0]}";
+
+    private static string? FileProblem(string file, Func<string?> readBody)
+    {
+        if (!File.Exists(file)) return "the file does not exist; check the path after the @";
+
+        try
+        {
+            if (readBody() is not { } text) return $"the file is larger than {MaxBodyMiB} MiB; split it, and send each part on its own";
+
+            return TextFile.FirstGarbledLine(text) is { } line ? $"line {line}: {TextFile.GarbledProblem}; {TextFile.GarbledRemedy}" : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "the file cannot be read; check its permissions";
+        }
+    }
 }

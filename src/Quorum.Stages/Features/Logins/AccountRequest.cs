@@ -118,6 +118,6 @@ internal sealed partial record AccountRequest(
 
     private Advice CommandWithName => Advice.To($"{Kind}").With($"--{Kind}-name".ToLowerInvariant(), Name?.ToLowerInvariant());
 
-    [GeneratedRegex("""^(?![-_+])[^\p{Lu}\p{C}\s\\/"<>|,#:]{1,255}\z""")]
+    [GeneratedRegex("""^(?![-_+])[^\p{Lu}\p{C}\p{Pi}\p{Pf}\u2010-\u2015\s\\/"<>|,#:]{1,255}\z""")]
     private static partial Regex IndexPattern();
 }

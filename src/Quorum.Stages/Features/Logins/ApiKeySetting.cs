@@ -20,8 +20,8 @@ internal sealed record ApiKeySetting(bool IsWanted, int? Days = null)
     public static ApiKeySetting? Parse(string? text)
     {
         var word = text?.ToLowerInvariant();
-        if (word is "true" or "yes") return new(IsWanted: true);
-        if (word is "false" or "no") return None;
+        if (word is "true" or "yes" or "on") return new(IsWanted: true);
+        if (word is "false" or "no" or "off") return None;
         if (word is not [.. var number, 'd'] || !number.All(char.IsAsciiDigit)) return null;
 
         var isNumber = int.TryParse(number, CultureInfo.InvariantCulture, out var days);

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Cluster;
@@ -37,8 +36,8 @@ internal sealed partial record KeystoreCommand(
 
     private string Entry => $"{KeystoreSetting} ({Kind.Name} keystore)";
 
-    // Cache the content: --keystore-file may be a pipe, which can be read only once.
-    private byte[] Content => field ??= ReadFile();
+    // Null if the file is too large. Cache the content: --keystore-file may be a pipe, which can be read only once.
+    private string? Content => field ??= TextFile.Decode(File.OpenRead(Path.Combine(Root, KeystoreFile!)), MaxBytes);
 
     public override void Check()
     {
@@ -138,7 +137,7 @@ internal sealed partial record KeystoreCommand(
 
     private async Task<string> ValueAsync(SecretStore store, string parameter, CancellationToken cancellation)
     {
-        if (KeystoreVersion is null) return TextOf(Content);
+        if (KeystoreVersion is null) return Content!;
 
         return await store.ReadAsync($"{parameter}:{KeystoreVersion}", cancellation) ?? throw new StageException(
             $"Nothing was stored, because {parameter} has no version {KeystoreVersion}. "
@@ -202,25 +201,14 @@ internal sealed partial record KeystoreCommand(
         }
     }
 
-    private static string? WhyNotStorable(byte[] bytes) => bytes switch
+    private static string? WhyNotStorable(string? text) => text switch
     {
-        [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] => "the file is UTF-16, which the > operator of Windows PowerShell writes; save it as UTF-8",
-        _ when bytes.Contains((byte)0) => "the file is binary, and SSM stores only text; use a text form in UTF-8, such as PEM or JSON",
-        { Length: > MaxBytes } =>
-            $"the file is too large, because SSM stores up to {MaxBytes >> 10} KiB; check that the file contains only the setting's value",
-        _ when TextFile.FindEncodingError(bytes) is not null => "the file is not UTF-8, and SSM stores only text; save it as UTF-8",
-        _ when string.IsNullOrWhiteSpace(TextOf(bytes)) => "the file is empty; check the command that wrote it",
+        null => $"the file is too large, because SSM stores up to {MaxBytes >> 10} KiB; check that it contains only the setting's value",
+        _ when TextFile.FirstGarbledLine(text) is { } line =>
+            $"the file is binary, or line {line} is not UTF-8; SSM stores only text, so save it as UTF-8, in a form such as PEM or JSON",
+        _ when string.IsNullOrWhiteSpace(text) => "the file is empty; check the command that wrote it",
         _ => null,
     };
-
-    private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutBom(bytes));
-
-    /// <summary>Reads at most one byte more than the size limit, which is enough to detect a file that is too large.</summary>
-    private byte[] ReadFile()
-    {
-        using var reader = new BinaryReader(File.OpenRead(Path.Combine(Root, KeystoreFile!)));
-        return reader.ReadBytes(MaxBytes + 1);
-    }
 
     [GeneratedRegex(@"^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*\z")]
     private static partial Regex SettingName();

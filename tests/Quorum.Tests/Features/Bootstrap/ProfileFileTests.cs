@@ -1,6 +1,7 @@
 using System.Text.Json;
 using CsCheck;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Features.Bootstrap;
 using Quorum.Tests.Features.Images;
 
@@ -16,6 +17,15 @@ public sealed class ProfileFileTests : IDisposable
     private readonly TempFolder _root = new();
 
     public void Dispose() => _root.Dispose();
+
+    [Fact]
+    public void Key_InAnotherCase_IsFound()
+    {
+        _root.Write(Name, """{ "deployAccount": "111111111111", "infraOptions": { "StateBackend": "s3://a" } }""");
+        var file = new ProfileFile(_root.Path, "staging");
+
+        Assert.Equal(("111111111111", "s3://a"), (file.ValueOf("DeployAccount"), file.ValueOf("stateBackend")));
+    }
 
     [Theory]
     [InlineData("\n")]

@@ -95,7 +95,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
     private static (TextFile, IReadOnlyList<Setting>, Findings) Read(string text)
     {
         var findings = new Findings();
-        var file = TextFile.Read(Yml, Encoding.UTF8.GetBytes(text), findings)!;
+        var file = TextFile.Read(Yml, new MemoryStream(Encoding.UTF8.GetBytes(text)), findings)!;
         return (file, SettingsFile.Read(file, findings), findings);
     }
 

@@ -78,7 +78,6 @@ public sealed class DockerIgnoreTests
     [InlineData("a.b", "axb", false)]
     [InlineData("a+b(c)|d$", "a+b(c)|d$", true)]
     [InlineData("a{1}", "a{1}", true)]
-    [InlineData("\uFEFFfoo", "foo", true)]
     [InlineData("", "foo", false)]
     [InlineData(".", "foo", false)]
     [InlineData("/", "foo", false)]

@@ -34,6 +34,35 @@ public sealed class JvmOptionsTests : IDisposable
     public void Options_ThatDoNotStart_AreRefusedWithTheirLine(string text, string expectedText) =>
         Assert.Contains($"{HeapFile} {expectedText}", _folder.Write(HeapFile, text).Refusal());
 
+    [Theory]
+    [InlineData("-XMX2G", "-Xmx2g")]
+    [InlineData("-xms2g", "-Xms2g")]
+    [InlineData("--Xmx2g", "-Xmx2g")]
+    [InlineData("-Xss1mb", "-Xss1m")]
+    [InlineData("-XLog:gc", "-Xlog:gc")]
+    [InlineData("-xx:+UseG1GC", "-XX:+UseG1GC")]
+    [InlineData("-XX+UseG1GC", "-XX:+UseG1GC")]
+    [InlineData("-XX:UseG1GC", "-XX:+UseG1GC")]
+    [InlineData("-XX:+useG1GC", "-XX:+UseG1GC")]
+    [InlineData("-XX:UseG1GC=true", "-XX:+UseG1GC")]
+    [InlineData("-XX:+UseG1GC=true", "-XX:+UseG1GC")]
+    [InlineData("-XX:MaxDirectMemorySize=2gb", "-XX:MaxDirectMemorySize=2g")]
+    [InlineData("-dfile.encoding=UTF-8", "-Dfile.encoding=UTF-8")]
+    public void Option_ThatJavaDoesNotRecognize_IsRefusedUntilItHasTheAdvisedForm(string wrong, string right)
+    {
+        Assert.Matches("line 1: Java does not start with .* → .*-Xmx2g", _folder.Write(HeapFile, wrong).Refusal());
+        _folder.Write(HeapFile, right).Read();
+        Assert.Contains("Java does not start with", _folder.AppendSteps($"ENV ES_JAVA_OPTS={wrong}").Refusal());
+    }
+
+    [Theory]
+    [InlineData("-server\n-ea\n-da:org.a...\n-dsa\n-Xshare:auto\n-Xrs\n-Xmn1g\n--add-opens=java.base/java.io=ALL-UNNAMED")]
+    [InlineData("-XX:StartFlightRecording\n-XX:FlightRecorderOptions:stackdepth=64")]
+    [InlineData("-XX:-OmitStackTraceInFastThrow\n-XX:G1ReservePercent=25")]
+    [InlineData("-XMX2G\n-XX:+IgnoreUnrecognizedVMOptions")]
+    [InlineData("8:-XMX2G")]
+    public void Options_WithWhichJavaStarts_AreAccepted(string text) => Assert.Empty(_folder.Write(HeapFile, text).Read().Warnings);
+
     [Fact]
     public void HeapInEnv_OfTheCase_IsRefusedAsInAFile() => Assert.Matches(
         @"Dockerfile line \d+: -Xmx16g does not fit the 7168 MiB", _folder.CopyCase("heap-in-env").Refusal());

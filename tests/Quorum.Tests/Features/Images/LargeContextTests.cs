@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 using CsCheck;
@@ -54,7 +53,7 @@ public sealed class LargeContextTests
     {
         using var folder = new TeamFolder().Write(WordsFile, [.. Encoding.UTF8.GetBytes(Text("\n")), 0xE4]);
 
-        Assert.Contains($"{LineCount + 1}: byte 0xE4 is not UTF-8", folder.Refusal());
+        Assert.Contains($"{LineCount + 1}: this line is not UTF-8", folder.Refusal());
     }
 
     [Fact]
@@ -79,18 +78,15 @@ public sealed class LargeContextTests
             LineEndings.IsTextWithCrLf(new MemoryStream(bytes))));
 
     [Fact]
-    public void Utf8_ReadInBlocks_IsJudgedAsAWhole() => Assert.All(
+    public void Text_ReadInBlocks_IsJudgedAsAWhole() => Assert.All(
         Samples(),
         bytes =>
         {
-            var nulOffset = Array.IndexOf(bytes, (byte)0);
-            var status = Utf8.ToUtf16(bytes, new char[bytes.Length], out var read, out _, replaceInvalidSequences: false);
-            var expectedCheck = new Utf8Check(
-                nulOffset < 0 ? null : LineOf(nulOffset),
-                status == OperationStatus.Done ? null : (LineOf(read), bytes[read]));
-            Assert.Equal(expectedCheck, Utf8Check.Of(new MemoryStream(bytes)));
+            Utf8.ToUtf16(bytes, new char[bytes.Length], out var validBytes, out _, replaceInvalidSequences: false);
+            var textBytes = bytes.Take(validBytes).TakeWhile(each => each != 0).ToList();
+            int? expectedLine = textBytes.Count == bytes.Length ? null : textBytes.Count(each => each == '\n') + 1;
 
-            int LineOf(int offset) => bytes.AsSpan(0, offset).Count((byte)'\n') + 1;
+            Assert.Equal(expectedLine, TextFile.FirstGarbledLine(TextFile.Decode(new MemoryStream(bytes), TextFile.MaxBytes)!));
         });
 
     private static IEnumerable<byte[]> Samples()

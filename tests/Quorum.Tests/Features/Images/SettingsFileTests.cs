@@ -61,13 +61,48 @@ public sealed class SettingsFileTests : IDisposable
     public void File_Unreadable_IsRefusedWithItsLine(string text, int line, string expectedText) => AssertRefused(text, line, expectedText);
 
     [Theory]
-    [InlineData("utf-16", "UTF-16")]
-    [InlineData("latin1", "0xFC")]
-    public void File_LineInAnotherEncoding_IsRefusedWithItsLine(string encoding, string expectedText)
+    [InlineData("utf-16")]
+    [InlineData("latin1")]
+    public void File_LineInAnotherEncoding_IsRefusedWithItsLine(string encoding)
     {
         _folder.Write(Yml, [.. "node.attr.a: 1\n"u8, .. Encoding.GetEncoding(encoding).GetBytes("# für uns\n")]);
 
-        Assert.Matches($"line 2: .*{expectedText}.* → save the file as UTF-8", _folder.Refusal());
+        Assert.Matches("line 2: .*not UTF-8.* → save the file as UTF-8", _folder.Refusal());
+    }
+
+    [Theory]
+    [InlineData("OFF")]
+    [InlineData("off")]
+    public void LogLevel_ThatYamlReadsAsFalse_IsRefusedUntilItHasQuotes(string level)
+    {
+        Assert.EndsWith($"→ write \"{level}\" in quotes", _folder.Write(Yml, $"logger.org.elasticsearch.http: {level}").Refusal());
+        Assert.Empty(_folder.Write(Yml, $"logger.org.elasticsearch.http: \"{level}\"").Read().Warnings);
+    }
+
+    [Fact]
+    public void Flag_ThatIsOn_IsAcceptedOnlyWithoutQuotes()
+    {
+        Assert.Empty(_folder.Write(Yml, "http.compression: on").Read().Warnings);
+        Assert.Contains("no node starts", _folder.Write(Yml, "http.compression: 'on'").Refusal());
+    }
+
+    [Theory]
+    [InlineData("discovery.zen.hosts_provider")]
+    [InlineData("discovery.zen.minimum_master_nodes")]
+    [InlineData("discovery.zen.ping.multicast.enabled")]
+    public void RemovedSetting_NearAModulesPrefix_GetsNoInventedName(string name)
+    {
+        var warnings = _folder.Write(Yml, $"{name}: 2").Read().Warnings;
+
+        Assert.NotEmpty(warnings);
+        Assert.All(warnings, warning => Assert.Contains("→ delete it", warning));
+    }
+
+    [Fact]
+    public void Pattern_InCurlyQuotes_IsRefusedUntilTheyAreStraight()
+    {
+        Assert.Contains("plain quotes", _folder.Write(Yml, "action.auto_create_index: “shop-*”").Refusal());
+        Assert.Empty(_folder.Write(Yml, "action.auto_create_index: \"shop-*\"").Read().Warnings);
     }
 
     [Fact]

@@ -28,7 +28,7 @@ internal sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string
         {
             ParameterKind.Switch => words.Select(AsTrueOrFalse),
             ParameterKind.Names => words.SelectMany(TypedText.SplitList).Select(CanonicalTargetName).Distinct().DefaultIfEmpty(""),
-            _ => words,
+            _ => words.Select(word => TypedText.KnownSpelling(word, Setting.FindByParameter(Parameter.Name)?.Format.Choices)),
         };
         return this with { Items = [.. items] };
 

@@ -27,6 +27,14 @@ internal sealed record GroupDefault(string Name, string OverrideKey, Func<NodeGr
         new("dedicatedMasters", nameof(NodeGroup.Roles), (_, infra) => infra.NodeGroups.Length == 0),
     ];
 
+    /// <summary>The values in the files of a new repository. Nobody chose them, so nobody expects an effect from them.</summary>
+    private static readonly Dictionary<string, string[]> TemplateValues = new()
+    {
+        [ParameterFile.Common] = ["SlotsPerZone=2", "SlotInstanceType=m6i.large", "VolumeSize=100"],
+        [ParameterFile.For("staging")] = ["SlotsPerZone=1"],
+        [ParameterFile.For("prod")] = ["SlotsPerZone=2", "SlotInstanceType=m7g.xlarge", "VolumeSize=500"],
+    };
+
     private bool IsInfraOption => char.IsLower(Name[0]);
 
     public static IEnumerable<GroupDefault> Unused(InfraConfig infra)
@@ -50,6 +58,7 @@ internal sealed record GroupDefault(string Name, string OverrideKey, Func<NodeGr
     public static IEnumerable<InputProblem> Warnings(InfraConfig infra, BuildInput input) =>
         from problem in NoEffectProblems(infra, input)
         where !IsRefused(problem)
+        where !TemplateValues.GetValueOrDefault(problem.Place!.Name, []).Contains($"{problem.Parameter}={problem.Value}")
         let removalHint = RemovalHint(problem, input.Profile)
         select problem with { Right = $"{problem.Right}. To remove this warning, {removalHint}" };
 

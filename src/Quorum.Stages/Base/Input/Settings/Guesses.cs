@@ -61,6 +61,7 @@ internal sealed class Guesses(
     public Guess? ForWord(string word, string? next)
     {
         if (build.FindParameter(word) is { Kind: ParameterKind.Switch } parameter) return Option(parameter.Name, "true");
+        if (ForAssignment(word, next) is { } assignment) return assignment;
         if (Target is null) return ForCommand(word, next);
         if (isProfile(word)) return ValueOf(BuildShape.Profile, word);
         if (Target == Curl) return ForRequest(word);
@@ -81,6 +82,15 @@ internal sealed class Guesses(
 
         return withValue with { IncludesNextWord = attached is null };
     }
+
+    /// <summary>Recognises an option without its dashes, as in <c>slots-per-zone=3</c>.</summary>
+    private Guess? ForAssignment(string word, string? next) => word.Split('=', 2) switch
+    {
+        [var name, var value] when build.FindParameter(name) is not null => Option(name, value),
+        [var key, _] when InfraOptions.FormatOf(key) is not null => ValueOf(InfraOptions.Parameter, word),
+        [_] when word.Contains('-') && Option(word, next) is { } guess => guess with { IncludesNextWord = true },
+        _ => null,
+    };
 
     private Guess? ForCommand(string word, string? next)
     {

@@ -128,7 +128,7 @@ internal static partial class InfraOptions
     private static string Normalized(InfraConfigKey key, string value)
     {
         if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } flag) return flag ? "true" : "false";
-        if (!IsList(key.Name)) return value;
+        if (!IsList(key.Name)) return TypedText.KnownSpelling(value, ValueForm.Of(key.Property).Choices);
 
         var items = key.Option.SeparatorPattern is { } separatorPattern
             ? Regex.Replace(value, separatorPattern, ",").Split(',', StringSplitOptions.RemoveEmptyEntries)

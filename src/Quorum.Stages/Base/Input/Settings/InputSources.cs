@@ -1,3 +1,4 @@
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Input.Settings;
@@ -23,9 +24,11 @@ internal sealed record InputSources(
     private static string? ReadFromDisk(string path)
     {
         if (!File.Exists(path)) return null;
-        if (new FileInfo(path).Length > Limits.ParameterFileKiB * 1024)
-            throw new IOException($"the file is larger than {Limits.ParameterFileKiB} KiB");
 
-        return File.ReadAllText(path);
+        var text = TextFile.Decode(File.OpenRead(path), Limits.ParameterFileKiB << 10)
+            ?? throw new IOException($"the file is larger than {Limits.ParameterFileKiB} KiB");
+        return TextFile.FirstGarbledLine(text) is { } line
+            ? throw new IOException($"line {line}: {TextFile.GarbledProblem}; {TextFile.GarbledRemedy}")
+            : text;
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Input.Settings;
@@ -44,7 +45,7 @@ internal sealed record ParameterFile(string Name, string Text)
         void Add(string key, InputPlace place, JsonElement value)
         {
             if (key == "$schema") return;
-            if (build.FindParameter(key) is not { } parameter || (parameter.Name != key && !parameter.OfEngine))
+            if (build.FindParameter(key) is not { } parameter)
             {
                 problems.Add(new("JSON key", key, $"not a parameter of this build; {UnknownKeyHint(build, key)}") { Place = place });
             }
@@ -107,7 +108,7 @@ internal sealed record ParameterFile(string Name, string Text)
 
     private static string? PairText(JsonProperty pair)
     {
-        var key = TypedText.Trim(pair.Name);
+        var key = TypedText.KnownSpelling(TypedText.Trim(pair.Name), InfraOptions.Keys);
         if (InfraOptions.TakesJson(key) && IsFlat(pair.Value)) return $"{key}={JsonSerializer.Serialize(pair.Value)}";
 
         var words = ItemTexts(pair.Value);

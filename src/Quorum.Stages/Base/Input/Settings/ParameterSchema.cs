@@ -65,7 +65,7 @@ internal static partial class ParameterSchema
 
     private static JsonObject SchemaOf(BuildParameter parameter, BuildShape build, IReadOnlyList<string> skippableRules)
     {
-        var format = Setting.All.FirstOrDefault(setting => setting.Parameter == parameter.Name)?.Format ?? parameter.Form;
+        var format = Setting.FindByParameter(parameter.Name)?.Format ?? parameter.Form;
         var schema = parameter switch
         {
             // As in Nuke's own schema, a placeholder default value marks the parameter as a secret.
@@ -182,9 +182,11 @@ internal static partial class ParameterSchema
         var values = choices.Select(choice => type == typeof(int) ? JsonNode.Parse(choice) : (JsonNode)choice);
         var enumSchema = new JsonObject { ["enum"] = new JsonArray([.. values]) };
 
-        var alternatives = string.Join('|', choices.Select(Regex.Escape));
-        var pattern = type == typeof(string) ? Anchored(alternatives) : AnyCase(alternatives);
-        return new() { ["anyOf"] = new JsonArray(enumSchema, PatternSchema(pattern, "string", "null")) };
+        var anySpelling = PatternSchema(AnyCase(string.Join('|', choices.Select(Regex.Escape))), "string", "null");
+
+        // The completion of Nuke's global tool throws on a parameter without a type.
+        var types = type == typeof(int) ? Array("integer", "string", "null") : Array("string", "null");
+        return new() { ["type"] = types, ["anyOf"] = new JsonArray(enumSchema, anySpelling) };
     }
 
     private static JsonObject PatternSchema(string pattern, params IEnumerable<string> types) =>

@@ -38,4 +38,6 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     public ValueForm Format => ValueForm.Of(Key?.Property ?? Property);
 
     public static Setting? FindByKey(string key) => All.FirstOrDefault(setting => setting.Key?.Name == key);
+
+    public static Setting? FindByParameter(string name) => All.FirstOrDefault(setting => setting.Parameter == name);
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Foundation;
+using Quorum.Infra;
 
 namespace Quorum.Base.Input.Settings;
 
@@ -38,6 +39,7 @@ internal static class SettingsReader
         settings = InfraOptions.Apply(settings, value(InfraOptions.Parameter), problems);
         var unusedDefaults = GroupDefault.Unused(settings.Infra).Select(unused => unused.Name).ToList();
         problems.RemoveAll(problem => problem.Value.Length == 0 && unusedDefaults.Contains(problem.Parameter));
+        if (settings.InstanceType == "") settings = settings with { Infra = WithDefaultTypes(settings.Infra) };
 
         // Report each parameter only once, so that an unparsable value is not also reported as out of range. InfraOptions and NodeGroups
         // are exceptions, because they contain many values.
@@ -49,6 +51,13 @@ internal static class SettingsReader
         if (!needsAccount) problems.RemoveAll(problem => problem is { Parameter: "DeployAccount", Value: "" });
         return problems.Count == 0 ? settings : throw new InputException(problems);
     }
+
+    /// <summary>The stack's configuration needs valid instance types, even if every node group has its own.</summary>
+    private static InfraConfig WithDefaultTypes(InfraConfig infra) => infra with
+    {
+        InstanceType = InfraConfig.Defaults.InstanceType,
+        MasterInstanceType = infra.MasterInstanceType == "" ? InfraConfig.Defaults.MasterInstanceType : infra.MasterInstanceType,
+    };
 
     /// <returns>The parsed value (null if the text is invalid), and a description of the expected format.</returns>
     private static (object? Value, string Expected) Parse(ValueForm form, string text) => form.Type switch

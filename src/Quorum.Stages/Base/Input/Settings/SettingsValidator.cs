@@ -20,7 +20,7 @@ internal static class SettingsValidator
 
     /// <returns>All problems. If a parameter has several problems, the most helpful one comes first.</returns>
     public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => new[] { CheckRepository(settings), CheckZones(settings) }
-        .Concat(settings.Infra.Validate().Select(problem => ToInputProblem(problem, settings)))
+        .Concat(settings.Infra.Validate().Select(ToInputProblem))
         .Concat(Setting.All.Where(setting => setting.Key is null).Select(setting => CheckRangeAndChoices(setting, settings)))
         .Concat(
         [
@@ -33,16 +33,16 @@ internal static class SettingsValidator
         ])
         .OfType<InputProblem>();
 
-    private static InputProblem ToInputProblem(ConfigProblem problem, QuorumSettings settings) =>
+    private static InputProblem ToInputProblem(ConfigProblem problem) =>
         Setting.FindByKey(problem.Key) is { } setting
-            ? new(setting.Parameter, problem.Value, problem.Right) { Instead = setting.Format.Clamped(setting.Property.GetValue(settings)) }
+            ? new(setting.Parameter, problem.Value, problem.Right)
             : new(InfraOptions.Parameter, $"{problem.Key}={problem.Value}", problem.Right);
 
     private static InputProblem? CheckRangeAndChoices(Setting setting, QuorumSettings settings) =>
         (setting.Format, setting.Property.GetValue(settings)) switch
         {
-            ({ Range: var (min, max) } form, int number) when number < min || number > max =>
-                new(setting.Parameter, $"{number}", $"expected a whole number from {min} to {max}") { Instead = form.Clamped(number) },
+            ({ Range: var (min, max) }, int number) when number < min || number > max =>
+                new(setting.Parameter, $"{number}", $"expected a whole number from {min} to {max}"),
             ({ Choices: { } choices }, (string or int) and var value) when !choices.Contains($"{value}") =>
                 TypedText.OneOf(setting.Parameter, $"{value}", choices),
             _ => null,
@@ -53,9 +53,7 @@ internal static class SettingsValidator
         const int zones = InfraConfigValidator.ZoneCount;
         const string why = "a cluster needs a master-eligible node in each of three zones to survive the loss of a zone, "
             + "and more zones add no protection";
-        return settings.ZoneCount == zones
-            ? null
-            : new("ZoneCount", $"{settings.ZoneCount}", $"expected {zones}: {why}") { Instead = $"{zones}" };
+        return settings.ZoneCount == zones ? null : new("ZoneCount", $"{settings.ZoneCount}", $"expected {zones}: {why}");
     }
 
     private static InputProblem? CheckRegion(QuorumSettings settings)

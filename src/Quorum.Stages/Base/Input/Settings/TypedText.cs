@@ -35,6 +35,10 @@ internal static class TypedText
         return [.. closest];
     }
 
+    /// <summary>Returns the known name that differs from the text only in case, or else the text.</summary>
+    internal static string KnownSpelling(string text, IEnumerable<string>? known) =>
+        known?.FirstOrDefault(name => name.Equals(text, StringComparison.OrdinalIgnoreCase)) ?? text;
+
     /// <summary>Normalizes an option name for comparison, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
     internal static string Normalize(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 

@@ -15,14 +15,6 @@ internal sealed record ValueForm(Type Type, IReadOnlyList<string>? Choices = nul
         return new(type, ChoicesOf(property), RangeOf(property));
     }
 
-    /// <summary>Returns the nearest number in the range, or null when there is no range.</summary>
-    internal string? Clamped(object? value)
-    {
-        if (Range is not { } range || value is not int number) return null;
-
-        return $"{Math.Clamp(number, range.Min, range.Max)}";
-    }
-
     private static List<string>? ChoicesOf(PropertyInfo property)
     {
         var type = property.PropertyType;

@@ -2,40 +2,56 @@ using System.Text;
 
 namespace Quorum.Base.Input.Text;
 
-/// <summary>A configuration file as text. Elasticsearch reads UTF-8 only.</summary>
-/// <param name="Path">The path relative to the image's folder.</param>
+/// <summary>A file that a user wrote, as text. This is the one place that turns such a file's bytes into text.</summary>
+/// <param name="Path">The path relative to the folder of the findings.</param>
 internal sealed record TextFile(string Path, string Text)
 {
     public const int MaxBytes = 256 << 10;
 
+    public const string GarbledProblem = "this line is not UTF-8 text, or has a character that an editor has lost";
+    public const string GarbledRemedy = "save the file as UTF-8, and type the line again if it looks damaged";
+
+    private const int BlockCharacters = 4096;
+
     public IEnumerable<(int Number, string Text)> Lines => Text.Split('\n').Select((line, index) => (index + 1, line));
 
-    /// <returns>Null if the file is too large or is not UTF-8.</returns>
-    public static TextFile? Read(string path, byte[] bytes, Findings findings, int maxBytes = MaxBytes)
+    /// <summary>
+    /// Reads like <see cref="File.ReadAllText(string)"/>, which understands the byte order marks, but stops soon after the limit.
+    /// A pipe or a device has no length that could be checked first.
+    /// </summary>
+    /// <param name="maxBytes">The limit for the text in UTF-8, so that it does not depend on how the file was saved.</param>
+    /// <returns>Null if the text is larger than the limit. The stream is closed.</returns>
+    public static string? Decode(Stream stream, int maxBytes)
     {
-        if (bytes.Length > maxBytes)
+        using var reader = new StreamReader(stream);
+        var builder = new StringBuilder();
+        var block = new char[BlockCharacters];
+        while (reader.Read(block) is > 0 and var count)
         {
-            var problem = $"the file is larger than {maxBytes >> 10} KiB";
-            findings.Refuse(path, null, problem, "check that it is the file you meant");
-            return null;
+            if (builder.Append(block, 0, count).Length > maxBytes) return null;
         }
 
-        var wrongEncoding = FindEncodingError(bytes);
-        if (wrongEncoding is { } invalid)
-        {
-            findings.Refuse(path, invalid.Line, invalid.Problem, "save the file as UTF-8");
-            return null;
-        }
-
-        var text = Encoding.UTF8.GetString(WithoutBom(bytes));
-        return new(path, text.Replace("\r\n", "\n").Replace('\r', '\n'));
+        var text = builder.ToString();
+        return Encoding.UTF8.GetByteCount(text) > maxBytes ? null : text;
     }
 
-    /// <summary>Removes the byte order mark, because Java and the kernel would treat it as part of the first line.</summary>
-    public static byte[] WithoutBom(byte[] bytes) =>
-        bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
+    /// <returns>Null if the file is too large or is not text. The stream is closed.</returns>
+    public static TextFile? Read(string path, Stream stream, Findings findings, int maxBytes = MaxBytes)
+    {
+        if (Decode(stream, maxBytes) is not { } text)
+            findings.Refuse(path, null, $"the file is larger than {maxBytes >> 10} KiB", "check that it is the file you meant");
+        else if (FirstGarbledLine(text) is { } line)
+            findings.Refuse(path, line, GarbledProblem, GarbledRemedy);
+        else
+            return new(path, text.Replace("\r\n", "\n").Replace('\r', '\n'));
 
-    /// <summary>Returns the first line that is not UTF-8, or null when there is none.</summary>
-    public static (int Line, string Problem)? FindEncodingError(byte[] bytes) =>
-        Utf8Check.Of(new MemoryStream(bytes)).Problem;
+        return null;
+    }
+
+    /// <summary>Finds U+FFFD, which stands for bytes that are not UTF-8, and NUL, which PowerShell's >> appends with UTF-16.</summary>
+    public static int? FirstGarbledLine(string text)
+    {
+        var index = text.AsSpan().IndexOfAny('\uFFFD', '\0');
+        return index < 0 ? null : text.AsSpan(0, index).Count('\n') + 1;
+    }
 }

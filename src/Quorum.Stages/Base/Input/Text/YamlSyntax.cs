@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Quorum.Base.Input.Settings;
 using YamlDotNet.Core;
 
 namespace Quorum.Base.Input.Text;
@@ -26,7 +25,7 @@ internal static partial class YamlSyntax
         var remainingError = FirstError(indented);
         if (remainingError is not { } remaining) return Parse(indented);
 
-        var (line, problem, remedy) = FirstWhitespaceError(file) ?? remaining;
+        var (line, problem, remedy) = FirstPasteError(file) ?? remaining;
         findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", remedy);
         return null;
     }
@@ -36,10 +35,11 @@ internal static partial class YamlSyntax
         EnclosedValue().Replace(text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
 
     // YamlDotNet reports the wrong line for a misplaced tab or non-breaking space, so this method finds the correct line.
-    private static SyntaxError? FirstWhitespaceError(TextFile file)
+    private static SyntaxError? FirstPasteError(TextFile file)
     {
         foreach (var (number, text) in file.Lines)
         {
+            if (text.StartsWith("```", StringComparison.Ordinal)) return new(number, "the fence of a Markdown code block", "delete it");
             if (InvalidWhitespace().IsMatch(text))
                 return new(number, "a tab or a non-breaking space is used instead of a normal space");
         }
@@ -71,7 +71,8 @@ internal static partial class YamlSyntax
         }
         catch (YamlException error)
         {
-            return new(error.Start.Line, error.Message.TrimEnd('.'));
+            var isEscape = error.Message.Contains("escape") || error.Message.Contains("hexadecimal");
+            return new(error.Start.Line, error.Message.TrimEnd('.'), isEscape ? JsonText.DoubleBackslashHint : SyntaxHint);
         }
         catch (ArgumentException)
         {

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 
 namespace Quorum.Base.Stack.Graph;
 
@@ -90,9 +91,7 @@ internal sealed record AppliedGraph(string Json, string? ProgramHash)
 
     private sealed class Content(byte[] bytes)
     {
-        private const char ByteOrderMark = '\uFEFF';
-
-        public string Json => field ??= Encoding.UTF8.GetString(bytes).TrimStart(ByteOrderMark);
+        public string Json => field ??= TextFile.Decode(new MemoryStream(bytes), int.MaxValue)!;
 
         public string Digest => field ??= DigestOf(Json);
 

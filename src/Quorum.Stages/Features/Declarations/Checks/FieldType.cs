@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Base.Input.Settings;
 using Quorum.Base.Input.Values;
 using Quorum.Foundation;
 
@@ -14,6 +15,8 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
         ["{}"] = new("an object", "{ … }", value => value is JsonObject) { IsContainer = true },
         ["[]"] = new("a list", "[ … ]", value => value is JsonArray) { IsContainer = true },
         ["texts"] = new("a list of strings", "[\"a\", \"b\"]", value => value is JsonArray list && list.All(IsText)) { IsContainer = true },
+        ["names"] = new("a list", "[ … ]", value => value is JsonArray || IsText(value)) { IsContainer = true },
+        ["switch"] = new("boolean", "true or false", value => value is JsonValue && TypedText.ParseBoolean($"{value}") is not null),
         ["text"] = new("string", "a name in quotes", value => IsText(value) && $"{value}".Length > 0),
         ["plain"] = new("string", "text in quotes", value => value is JsonValue),
         ["flag"] = new("boolean", "true or false", value => value is JsonValue && $"{value}" is "true" or "false"),

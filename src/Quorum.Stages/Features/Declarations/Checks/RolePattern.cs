@@ -19,7 +19,7 @@ internal static partial class RolePattern
                 $"{pattern} excludes nothing: in a role, a minus sign is an ordinary character",
                 $"list the wanted indices, or write one pattern such as {ExclusionExample(pattern[1..])}");
 
-        if (pattern.Contains(',')) return new($"the index pattern {pattern} has a comma", "write each pattern as a separate list item");
+        if (IndexPattern.ProblemWith(pattern) is { } problem) return problem;
 
         var hasSelector = pattern.Contains("::", StringComparison.Ordinal);
         return hasSelector ? new($"{pattern} contains a :: selector, which a role does not allow", "write only the index name") : null;

@@ -49,6 +49,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         foreach (var entry in Entries(role, "applications")) CheckApplication(entry);
         foreach (var entry in Entries(role, "remote_cluster")) CheckRemoteCluster(entry);
 
+        file.RefuseEach(role["run_as"], IndexPattern.PastedProblem);
         if (role["global"] is { } global) fields.Check(global, "global", "application{} profile{} role{}");
         if ($"{role["description"]}".Length > MaxDescriptionLength)
             file.Refuse(role["description"], $"description has more than {MaxDescriptionLength} characters", "shorten it");
@@ -80,12 +81,10 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         if (!fields.Check(entry, $"an entry of {list}", fieldSpec)) return;
         if (!RequireStrings(entry!, "names") || !RequireStrings(entry!, "privileges")) return;
 
-        foreach (var problem in JsonTree.Texts(entry!["names"]).Select(RolePattern.ProblemWith))
-        {
-            if (problem is not null) file.Refuse(entry["names"], problem.What, problem.Remedy);
-        }
-
+        file.RefuseEach(entry!["names"], RolePattern.ProblemWith);
         if (entry["field_security"] is { } fieldSecurity) fields.Check(fieldSecurity, "field_security", "grant:texts! except:texts");
+        foreach (var (_, patterns) in entry["field_security"] as JsonObject ?? []) file.RefuseEach(patterns, IndexPattern.PastedProblem);
+
         if (entry["query"] is { } query and not JsonObject && !FieldType.IsText(query))
             file.Refuse(query, "query is not an object", "write { … }");
         if (JsonTree.Texts(entry["clusters"]).Contains(""))

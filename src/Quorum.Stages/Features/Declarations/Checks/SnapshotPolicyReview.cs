@@ -12,6 +12,9 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
     public const string Fields = "name:text! schedule:text! repository:text! config{} retention{} " + UnhealthyAfterField;
 
     private const string UnhealthyAfterField = "unhealthy_if_no_snapshot_within";
+    private const string ConfigFields = "indices:names feature_states:texts partial:flag include_global_state:flag metadata "
+        + "expand_wildcards:names ignore_unavailable:flag allow_no_indices:flag ignore_throttled:flag";
+
     private const string ForbiddenInNames = " \"*,/<>?\\|#";
 
     /// <summary>Elasticsearch adds the policy's name to the metadata, and allows 1024 bytes in all.</summary>
@@ -23,7 +26,7 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         if (problem is not null) file.Refuse(policy["name"], problem.What, problem.Remedy);
 
         if (policy["retention"] is { } retention) CheckRetention(retention);
-        if (policy["config"]?["metadata"] is { } metadata) CheckMetadata(metadata);
+        if (policy["config"] is { } config) CheckConfig(config);
 
         // Elasticsearch ignores this field before version 9.
         if (policy[UnhealthyAfterField] is { } unhealthyAfter && version.Major >= 9)
@@ -71,6 +74,17 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         // Elasticsearch truncates decimals.
         if (Math.Truncate(EsValue.Number($"{min}") ?? 0) > EsValue.Number($"{max}"))
             file.Refuse(min, $"min_count {min} is above max_count {max}", "lower min_count, or raise max_count");
+    }
+
+    // Elasticsearch ignores an unknown key here, and leaves out of every snapshot what a pattern does not match.
+    private void CheckConfig(JsonNode config)
+    {
+        if (!fields.Check(config, "config", ConfigFields)) return;
+        if (config["metadata"] is { } metadata) CheckMetadata(metadata);
+
+        // A single string is split at its commas, but not trimmed. The items of a list are not split.
+        var indices = config["indices"];
+        file.RefuseEach(indices, IndexPattern.ProblemWith, indices is JsonArray ? null : $"{indices}".Split(','));
     }
 
     private void CheckMetadata(JsonNode metadata)

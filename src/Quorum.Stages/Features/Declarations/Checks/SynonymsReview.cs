@@ -27,9 +27,11 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
                     + $"or, to keep only the rules in this file, delete the count field");
 
         var ids = new HashSet<string>();
-        foreach (var rule in rules.Where(rule => fields.Check(rule, "a rule", "id:text synonyms:text!")))
+        var wellFormed = rules.Where(rule => fields.Check(rule, "a rule", "id:text synonyms:text!")).OfType<JsonNode>().ToList();
+        file.CheckSynonyms(wellFormed);
+        foreach (var rule in wellFormed)
         {
-            if (!SynonymRules.IsValid($"{rule!["synonyms"]}"))
+            if (!SynonymRules.IsValid($"{rule["synonyms"]}"))
                 file.Refuse(rule, "the rule has a blank term, or more than one \"=>\" operator", "write a rule such as \"tv, television\"");
             if (rule["id"] is { } id && !ids.Add($"{id}"))
                 file.Refuse(rule, "an earlier rule has this id, and would be overwritten", "choose another id, or omit the id");

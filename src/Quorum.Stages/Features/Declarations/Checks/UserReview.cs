@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Logins;
 
 namespace Quorum.Features.Declarations.Checks;
@@ -7,7 +8,8 @@ namespace Quorum.Features.Declarations.Checks;
 /// <summary>Validates an entry of <c>users.yml</c>, and converts it to an account.</summary>
 internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 {
-    private const string Fields = "application rights read[] append[] monitoring:flag roles[] api_key initial_password own_password:flag";
+    private const string Fields =
+        "application rights read:names append:names monitoring:switch roles:names api_key initial_password own_password:switch";
 
     /// <returns>Null when the file is refused.</returns>
     public Definition? Read(JsonObject users, string name)
@@ -50,7 +52,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         var nameRule = application is null ? Account.NameProblem(name) : Account.ApplicationNameProblem(name);
         if (nameRule is not null) file.Refuse(body, $"{name} cannot be a user's name", $"use {nameRule}");
 
-        if (application is not null && ($"{application}" != "true" || body["read"] is not null))
+        if (application is not null && (!IsOn(application) || body["read"] is not null))
         {
             file.Refuse(
                 application,
@@ -78,8 +80,8 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     {
         var account = BaseAccount(name, body);
         if (body["append"] is { } append) account = AsShipper(account, append);
-        if ($"{body["monitoring"]}" == "true") account = AsMonitoring(account, body);
-        if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = WithOwnPassword(account, body);
+        if (IsOn(body["monitoring"])) account = AsMonitoring(account, body);
+        if (IsOn(body[DeclaredUsers.OwnPasswordField])) account = WithOwnPassword(account, body);
 
         account = account with { KeySetting = ApiKeySettingOf(body[DeclaredUsers.ApiKeyField]) };
         if (body["rights"] is { } permissions) account = WithPermissions(account, permissions);
@@ -87,6 +89,8 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         var roles = account.Roles.Union(JsonTree.Texts(body["roles"]));
         return account with { Roles = [.. roles], Declared = true };
     }
+
+    private static bool IsOn(JsonNode? value) => TypedText.ParseBoolean($"{value}") == true;
 
     private Account BaseAccount(string name, JsonNode body)
     {
@@ -171,11 +175,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
             file.Refuse(list, "an item under \"read\" or \"append\" is not an index name", "write names or patterns, such as shop-*");
 
         var patterns = JsonTree.Texts(list).SelectMany(Split).ToList();
-        foreach (var problem in patterns.Select(RolePattern.ProblemWith))
-        {
-            if (problem is not null) file.Refuse(list, problem.What, problem.Remedy);
-        }
-
+        file.RefuseEach(list, RolePattern.ProblemWith, patterns);
         return patterns;
     }
 

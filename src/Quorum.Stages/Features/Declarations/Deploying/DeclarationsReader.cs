@@ -30,7 +30,7 @@ internal static class DeclarationsReader
     public static Dictionary<string, string> NodeSettings(QuorumSettings settings)
     {
         var path = Path.Combine(settings.ImageFolder, ProfilesSettings.PathOf(settings));
-        var file = File.Exists(path) ? TextFile.Read(SettingsFile.Path, File.ReadAllBytes(path), new()) : null;
+        var file = File.Exists(path) ? TextFile.Read(SettingsFile.Path, File.OpenRead(path), new()) : null;
         var fileSettings = file is null ? [] : SettingsFile.Read(file, new());
         return fileSettings.Where(each => each.Values.Count == 1).ToDictionary(each => each.Name, each => each.Values[0]);
     }

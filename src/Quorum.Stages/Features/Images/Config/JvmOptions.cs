@@ -14,6 +14,7 @@ internal sealed partial class JvmOptions(Findings findings)
     private static readonly string[] OptionVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
 
     private readonly List<(string File, int Line, string Name)> _removedOptions = [];
+    private readonly List<(string File, int Line, string Name)> _misspeltOptions = [];
     private readonly List<(string File, int Line, string Path)> _logPaths = [];
 
     private bool _ignoresUnknownOptions;
@@ -85,12 +86,15 @@ internal sealed partial class JvmOptions(Findings findings)
         }
     }
 
-    /// <summary>Reports the options that Java no longer has. Call this after the last file has been read.</summary>
+    /// <summary>Reports the options that Java does not have. Call this after the last file has been read.</summary>
     /// <param name="major">The major version of Elasticsearch. From version 8 on, a removed JVM option is an error. Before version 8 it is
     /// only a warning, because the base image may have an older Java that still accepts the option.</param>
-    public void CheckRemovedOptions(int major)
+    public void CheckUnknownOptions(int major)
     {
         if (_ignoresUnknownOptions) return;
+
+        Remedy rightForms = "write it like -Xmx2g, -XX:+UseG1GC, -XX:MaxDirectMemorySize=1g or -Dname=value, in the same case";
+        foreach (var (file, line, name) in _misspeltOptions) findings.Refuse(file, line, $"Java does not start with {name}", rightForms);
 
         Remedy remedy = "delete it: Elasticsearch configures the garbage collector and its log";
         foreach (var (file, line, name) in _removedOptions)
@@ -140,6 +144,10 @@ internal sealed partial class JvmOptions(Findings findings)
         else if (RemovedOptionPattern().IsMatch(option))
         {
             _removedOptions.Add((file, line, optionName));
+        }
+        else if (MisspeltOptionPattern().IsMatch(option) && !HeapOption().IsMatch(option) && !option.Contains('$'))
+        {
+            _misspeltOptions.Add((file, line, optionName));
         }
         else if (LogOption().Match(option) is { Success: true } log)
         {
@@ -209,6 +217,15 @@ internal sealed partial class JvmOptions(Findings findings)
         |UseGCLogFileRotation|NumberOfGCLogFiles|GCLogFileSize)\b
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex RemovedOptionPattern();
+
+    // Matches a wrong case or a second dash, an -X option that Java lacks, a Boolean with a value, and a unit such as mb.
+    [GeneratedRegex("""
+        ^(-x|--[xXD]|-d[\w.-]+=
+        |-X(?!X:([+-][A-Z]\w*\z|[A-Z]\w*[=:]|StartFlightRecording)|m[sxn]|ss|log|int|comp|mixed|batch|share|rs|debug|run|no|verify
+            |bootclasspath|check|diag|future|max|min|showSettings)
+        |-XX:\w+=(true|false)\z|-X(ss|mn|X:\w+Size=)[0-9.]+(?i:[kmgt]i?b)\z)
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex MisspeltOptionPattern();
 
     private sealed record Heap(string File, int Line, string Option, double Bytes);
 }

@@ -72,11 +72,12 @@ internal sealed class KnownSettings
 
     private string? Nearest(string name, int maxDistance)
     {
+        // A name that is built from a pattern need not exist, so it is suggested only for a typing mistake.
+        var maxDistanceToPattern = FirstSegment(name) == Index || ExistedInOlderVersion(name) ? -1 : MaxTypingMistakes;
         var candidates =
             from pattern in _names.Concat(ModuleSettings)
-            where FirstSegment(name) != Index || !pattern.Contains('*')
             let known = FillWildcards(pattern, name)
-            let allowedDistance = Math.Min(maxDistance, pattern.Length / 4)
+            let allowedDistance = Math.Min(pattern.Contains('*') ? maxDistanceToPattern : maxDistance, pattern.Length / 4)
             where Math.Abs(known.Length - name.Length) <= allowedDistance
             let distance = Spelling.Distance(known, name)
             where distance <= allowedDistance

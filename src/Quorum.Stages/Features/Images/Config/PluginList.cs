@@ -33,7 +33,7 @@ internal static partial class PluginList
         var path = Path.Combine(folder, FileName);
         if (!File.Exists(path)) return [];
 
-        var file = TextFile.Read(FileName, File.ReadAllBytes(path), findings);
+        var file = TextFile.Read(FileName, File.OpenRead(path), findings);
         if (file is null) return [];
 
         var plugins = new List<string>();

@@ -35,7 +35,7 @@ internal sealed partial class SettingsReview(
     /// <summary>Checks the value of a setting that an ENV step sets. Elastic's entry point ignores an empty variable.</summary>
     public void CheckVariable(EffectiveSetting setting)
     {
-        if (setting.Value != "") CheckFormat(setting.File, setting.Line, setting.Name, setting.Value);
+        if (setting.Value != "") CheckFormat(setting.File, setting.Line, setting.Name, setting.Value, isUnquoted: false);
     }
 
     private bool ReviewAndAccept(Setting setting)
@@ -57,7 +57,7 @@ internal sealed partial class SettingsReview(
         if (setting.Values is not [var only]) return true;
 
         var isUnquoted = setting.Yaml.EndsWith($": {only}", StringComparison.Ordinal);
-        CheckFormat(_file, setting.Line, setting.Name, isUnquoted ? NodeSettingValues.OfUnquoted(only) : only);
+        CheckFormat(_file, setting.Line, setting.Name, only, isUnquoted);
         return true;
     }
 
@@ -95,10 +95,14 @@ internal sealed partial class SettingsReview(
             "delete the setting; the nodes share no folder, and Quorum keeps snapshots in S3");
     }
 
-    private void CheckFormat(string file, int line, string name, string value)
+    private void CheckFormat(string file, int line, string name, string written, bool isUnquoted)
     {
         // A variable gets its value only later.
+        var value = isUnquoted ? NodeSettingValues.OfUnquoted(written) : written;
         if (value.Contains('$') || _values.ExpectedIfInvalid(name, value) is not { } expected) return;
+
+        // The value is right, but YAML reads it as a Boolean, as it does with the log level OFF.
+        if (_values.ExpectedIfInvalid(name, written) is null) expected = $"\"{written}\" in quotes";
 
         // In any other image, a RUN or ENV step or the base image may replace the value before a node reads it.
         if (isStockImage && _values.AreCertain)
@@ -123,14 +127,18 @@ internal sealed partial class SettingsReview(
         Warn(setting, $"{setting.Name} is not a known node setting of Elasticsearch {knownSettings.Version}", remedy);
     }
 
-    /// <summary>Warns of the quotes and spaces that a word processor or a web page leaves in a value.</summary>
+    /// <summary>Reports the quotes and spaces that a word processor or a web page leaves in a value.</summary>
     public static void CheckPastedCharacters(string file, Setting setting, string value, Findings findings)
     {
         var pasted = TypographicCharacter().Match(value);
         if (!pasted.Success) return;
 
         var problem = $"the value of {setting.Name} has a pasted character ({pasted}), which is read as part of the value";
-        findings.Warn(file, setting.Line, problem, "type the value again, with plain quotes and spaces");
+        Remedy remedy = "type the value again, with plain quotes and spaces";
+
+        // A pattern with such a character matches nothing, while any other value may be meant as it is.
+        if (value.Contains('*')) findings.Refuse(file, setting.Line, problem, remedy);
+        else findings.Warn(file, setting.Line, problem, remedy);
     }
 
     private void CheckValue(Setting setting, string value)

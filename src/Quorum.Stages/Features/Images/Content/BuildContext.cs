@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Images.Content;
@@ -53,6 +54,9 @@ internal sealed record BuildContext(
     /// <summary>The earliest time that every archive format supports.</summary>
     private static readonly DateTimeOffset Time = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
+    /// <summary>The Dockerfile without a byte order mark.</summary>
+    public string DockerfileText => TextFile.Decode(new MemoryStream(Dockerfile), int.MaxValue)!;
+
     /// <exception cref="StageException">There is no Dockerfile, a file is unreadable, or the context is too large.</exception>
     public static BuildContext Read(string folder)
     {
@@ -78,7 +82,7 @@ internal sealed record BuildContext(
                 .Where(name => ignore.Ignores(name) && File.Exists(Path.Combine(folder, name)))
                 .Select(name => Entry(new FileInfo(Path.Combine(folder, name)), name, hold: true));
             found.Sort((one, other) => string.CompareOrdinal(one.Path, other.Path));
-            var steps = File.Exists(dockerfile) ? WithLf(dockerfile).Head(int.MaxValue) : [];
+            var steps = File.Exists(dockerfile) ? WithLf(dockerfile).AsUtf8().Head(int.MaxValue) : [];
             return new(folder, steps, CloneView.Of(folder, found, new(Encoding.UTF8.GetString(steps))), [.. control]);
 
             void Walk(DirectoryInfo parent, string prefix)
@@ -164,7 +168,7 @@ internal sealed record BuildContext(
     {
         if (item.LinkTarget is { } target) return new(path, ContextKind.Link, false, target.Replace('\\', '/'), []);
         if (item is DirectoryInfo) return new(path, ContextKind.Folder, false, "", []);
-        var content = WithLf(item.FullName);
+        var content = ConfigFolder.InNodeEncoding(path, WithLf(item.FullName));
         // Windows has no execute bit. Unless git knows better, a file there counts as executable when it begins with "#!".
         var executable = OperatingSystem.IsWindows() ? content.StartsWith("#!"u8) : item.UnixFileMode.HasFlag(UnixFileMode.UserExecute);
         return new(path, ContextKind.File, executable, "", hold ? new FileContent(content.Head(int.MaxValue)) : content);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using Quorum.Base.Input.Text;
 using Quorum.Features.Images.Config;
 using Quorum.Foundation;
@@ -37,6 +38,14 @@ internal sealed partial class ConfigFolder(
     public static BuildContext WithLinkedFiles(BuildContext context) =>
         context with { Entries = [.. context.Entries.Select(entry => ResolveLink(entry, context))] };
 
+    /// <summary>Converts a file that must be UTF-8. Any other file may be binary, and keeps its bytes.</summary>
+    public static FileContent InNodeEncoding(string path, FileContent content)
+    {
+        var isText = IsInConfig(path) && Path.GetExtension(path) is ".txt" or ".yml" or ".properties" or ".pem";
+        var isReadByQuorum = path is BuildContext.DockerfileName or PluginList.FileName || IsSettingsOrJvmOptions(path);
+        return isReadByQuorum || (isText && !JvmOptions.LooksLikeOptions(path)) ? content.AsUtf8() : content;
+    }
+
     /// <param name="plugins">The plugins that the image installs.</param>
     /// <param name="variables">The variables set by the Dockerfile's ENV steps.</param>
     public BuildContext Prepare(BuildContext context, IReadOnlyList<string> plugins, IReadOnlyList<Setting> variables)
@@ -52,7 +61,7 @@ internal sealed partial class ConfigFolder(
 
         _jvmOptions.ReadVariables(BuildContext.DockerfileName, variables);
         _jvmOptions.CheckHeap(nodes);
-        _jvmOptions.CheckRemovedOptions(majorVersion);
+        _jvmOptions.CheckUnknownOptions(majorVersion);
         if (review.IsStockImage) _jvmOptions.CheckLogFolders();
         WarnIfSettingsAreReplaced(entries);
         return context with { Entries = entries };
@@ -65,7 +74,9 @@ internal sealed partial class ConfigFolder(
         var fullPath = Path.GetFullPath(Path.Combine(context.Folder, entry.Path, "..", entry.Target));
         var path = Path.GetRelativePath(context.Folder, fullPath).Replace('\\', '/');
         var target = context.Entries.FirstOrDefault(each => each.Path == path);
-        return target is { Kind: ContextKind.File } ? target with { Path = entry.Path } : entry;
+        if (target is not { Kind: ContextKind.File }) return entry;
+
+        return target with { Path = entry.Path, Content = InNodeEncoding(entry.Path, target.Content) };
     }
 
     private static bool IsInConfig(string path) => path.StartsWith("config/", StringComparison.Ordinal);
@@ -90,7 +101,7 @@ internal sealed partial class ConfigFolder(
 
         CheckOtherFile(entry, name, plugins);
 
-        var removesBom = IsInConfig(entry.Path) && content.HasBom && content.CheckUtf8().FirstInvalidByte is null;
+        var removesBom = IsInConfig(entry.Path) && content.HasBom && Utf8.IsValid(content.Head(int.MaxValue));
         return removesBom ? content.WithoutBom() : content;
     }
 
@@ -163,16 +174,15 @@ internal sealed partial class ConfigFolder(
         }
 
         var head = Head(entry);
-        var hasSynonyms = names.Any(SynonymsName().IsMatch);
-        var isText = !head.Contains('\0');
-        if (isText && !NoteName().IsMatch(path)) PlainTextReview.Check(path, entry.Content.Lines(), hasSynonyms, findings);
+        var isText = !head.Contains('\0') && !NoteName().IsMatch(path);
+        var text = new PlainTextReview(path, entry.Content.Lines(), findings);
+        if (isText) text.CheckConflicts();
+        if (isText && names.Any(SynonymsName().IsMatch)) text.CheckSynonyms();
 
-        var wrongEncoding = MustBeUtf8(entry) ? entry.Content.CheckUtf8().Problem : null;
-        if (wrongEncoding is { } invalid)
+        if (FirstGarbledLine(entry) is { } line)
         {
-            Remedy remedy = "save the file as UTF-8";
-            if (IsInConfig(path)) findings.Refuse(path, invalid.Line, invalid.Problem, remedy);
-            else findings.Warn(path, invalid.Line, invalid.Problem, remedy);
+            if (IsInConfig(path)) findings.Refuse(path, line, TextFile.GarbledProblem, TextFile.GarbledRemedy);
+            else findings.Warn(path, line, TextFile.GarbledProblem, TextFile.GarbledRemedy);
         }
         else if (SecretSettings.HasPrivateKey(head))
         {
@@ -193,19 +203,23 @@ internal sealed partial class ConfigFolder(
     private FileContent Rewrite(ContextEntry entry, Func<TextFile, string> transform)
     {
         var source = entry.Path == SettingsFile.Path ? SettingsPath : entry.Path;
-        var file = TextFile.Read(source, entry.Content.Head(TextFile.MaxBytes + 1), findings);
+        var file = TextFile.Read(source, entry.Content.Open(), findings);
         if (file is null) return entry.Content;
 
         return new(Encoding.UTF8.GetBytes(transform(file)));
     }
 
-    // Java reads properties files as Latin-1, so they need not be UTF-8. Only UTF-16 is rejected.
-    private static bool MustBeUtf8(ContextEntry entry) => Path.GetExtension(entry.Path) switch
+    private static int? FirstGarbledLine(ContextEntry entry)
     {
-        ".txt" or ".yml" => true,
-        ".properties" or ".pem" => entry.Content.CheckUtf8().FirstNulLine is not null,
-        _ => false,
-    };
+        var garbledLines = Path.GetExtension(entry.Path) switch
+        {
+            ".txt" or ".yml" => entry.Content.Lines().Where(line => TextFile.FirstGarbledLine(line.Text) is not null),
+            // Java reads properties files as Latin-1, so they need not be UTF-8. Only UTF-16 is rejected.
+            ".properties" or ".pem" => entry.Content.Lines().Where(line => line.Text.Contains('\0')),
+            _ => [],
+        };
+        return garbledLines.Select(line => (int?)line.Number).FirstOrDefault();
+    }
 
     // A plugin may have a log4j2.properties in a folder of its own.
     [GeneratedRegex(

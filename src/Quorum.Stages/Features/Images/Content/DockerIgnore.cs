@@ -17,7 +17,7 @@ internal sealed partial class DockerIgnore
     /// <exception cref="StageException">A pattern is malformed; names the line.</exception>
     public DockerIgnore(string text)
     {
-        foreach (var (index, raw) in text.TrimStart('\uFEFF').Split('\n').Index())
+        foreach (var (index, raw) in text.Split('\n').Index())
         {
             // A comment is recognised before trimming: " # x" is a pattern, as it is for Docker.
             var line = raw.StartsWith('#') ? "" : raw.Trim();

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Quorum.Base.Input.Text;
 
 namespace Quorum.Features.Images.Content;
 
@@ -36,20 +35,23 @@ internal sealed class FileContent(Func<Stream> open)
         return reader.ReadBytes((int)Math.Min(count, reader.BaseStream.Length));
     }
 
-    /// <inheritdoc cref="TextFile.WithoutBom"/>
+    /// <summary>Removes the byte order mark, because Java and the kernel would treat it as part of the first line.</summary>
     internal FileContent WithoutBom() => HasBom ? new(OpenAfterBom) : this;
 
-    /// <summary>Reads the content as text, one line at a time.</summary>
+    /// <summary>Reads the content as a node does, as UTF-8, one line at a time.</summary>
     internal IEnumerable<(int Number, string Text)> Lines()
     {
-        using var reader = new StreamReader(Open());
+        using var reader = new StreamReader(Open(), detectEncodingFromByteOrderMarks: false);
         for (var number = 1; reader.ReadLine() is { } line; number++) yield return (number, line);
     }
 
-    internal Utf8Check CheckUtf8()
+    /// <summary>Converts a text in UTF-16 or UTF-32 to UTF-8 with LF. Anything else keeps its bytes, and so does the image's tag.</summary>
+    internal FileContent AsUtf8()
     {
-        using var stream = Open();
-        return Utf8Check.Of(stream);
+        // The reader knows the encoding once it has looked at the first character.
+        using var reader = new StreamReader(Open());
+        reader.Peek();
+        return reader.CurrentEncoding is UTF8Encoding ? this : new(Encoding.UTF8.GetBytes(reader.ReadToEnd().Replace("\r\n", "\n")));
     }
 
     /// <summary>

@@ -17,7 +17,7 @@ internal static class KibanaSource
 {
     public const string File = "kibana.yml", Script = "quorum-kibana.sh";
 
-    private const string ConfigPath = $"config/{File}";
+    private const string ConfigPath = $"config/{File}", OptionsPath = "config/node.options";
     private const string DockerfileName = BuildContext.DockerfileName;
     private const string DockerfileHeader = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}";
 
@@ -46,6 +46,7 @@ internal static class KibanaSource
 
         var layout = new ImageLayout(Kind, context, dockerfile);
         layout.CheckLinks(settings.Root, findings);
+        context = context with { Entries = [.. context.Entries.Select(entry => OptionsAsUtf8(entry, layout))] };
 
         var major = ElasticsearchVersion.Parse(settings.ElasticsearchVersion).Major;
         var review = new KibanaSettings(major, settings.Infra, teamDockerfile.Environment, findings);
@@ -57,6 +58,9 @@ internal static class KibanaSource
         return new(context.WithDockerfile(text), findings.Warnings, []);
     }
 
+    private static ContextEntry OptionsAsUtf8(ContextEntry entry, ImageLayout layout) =>
+        layout.ConfigNames[entry.Path].Contains(OptionsPath) ? entry with { Content = entry.Content.AsUtf8() } : entry;
+
     /// <returns>The settings file. Its text is empty if the file is missing or invalid.</returns>
     private static TextFile ReadSettings(string folder, Findings findings)
     {
@@ -66,9 +70,7 @@ internal static class KibanaSource
         if (found.Length > 1)
             findings.Refuse(ConfigPath, null, $"{File} exists both here and in images/kibana", "keep all settings in one of the two files");
 
-        // Read at most one byte more than the size limit, which is enough to detect a file that is too large.
-        var content = new FileContent(() => System.IO.File.OpenRead(Path.Combine(folder, found[0])));
-        return TextFile.Read(found[0], content.Head(TextFile.MaxBytes + 1), findings) ?? new(found[0], "");
+        return TextFile.Read(found[0], System.IO.File.OpenRead(Path.Combine(folder, found[0])), findings) ?? new(found[0], "");
     }
 
     private static BuildContext WithQuorumsFiles(BuildContext context, TextFile file, Findings findings)
@@ -139,9 +141,9 @@ internal static class KibanaSource
         }
 
         ConfigFolder.CheckContent(Kind, entry, names, findings);
-        if (!names.Contains("config/node.options")) return;
+        if (!names.Contains(OptionsPath)) return;
 
-        var options = TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), findings);
+        var options = TextFile.Read(entry.Path, entry.Content.Open(), findings);
         foreach (var (line, text) in options?.Lines ?? []) review.CheckHeap(entry.Path, line, text);
     }
 

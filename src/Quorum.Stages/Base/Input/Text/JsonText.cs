@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Quorum.Base.Input.Settings;
+namespace Quorum.Base.Input.Text;
 
 /// <summary>
 /// Parses the relaxed JSON that Kibana's Console accepts, with comments, trailing commas, triple quotes and a request line above the body.
@@ -18,6 +18,7 @@ internal sealed partial class JsonText
     public const int MaxDepth = 48;
 
     public const string EmptyFileMessage = "the file is empty";
+    public const string DoubleBackslashHint = @"write each backslash between double quotes twice, as in ""C:\\Data""";
 
     private readonly byte[] _bytes;
     private readonly List<int> _lineEnds = [];
@@ -31,7 +32,7 @@ internal sealed partial class JsonText
             if (_bytes[index] == '\n') _lineEnds.Add(index);
         }
 
-        Problem = string.IsNullOrWhiteSpace(standardJson) ? (1, EmptyFileMessage) : FirstProblem();
+        Problem = string.IsNullOrWhiteSpace(standardJson) ? (1, EmptyFileMessage) : FirstProblem(text);
 
         // JsonDocument uses this byte array without copying it. LineOf relies on that to find an element's position in the text.
         if (Problem is null) Root = JsonDocument.Parse(_bytes, new() { AllowTrailingCommas = true }).RootElement;
@@ -44,6 +45,9 @@ internal sealed partial class JsonText
     public (int Line, string Why)? Problem { get; }
 
     public static string TooDeepMessage => $"nested more than {MaxDepth} levels deep";
+
+    /// <summary>Returns whether a file that is not named .json holds a request, or the body of a script or a synonym set.</summary>
+    public static bool IsPasted(string text) => PasteStart().IsMatch(text);
 
     public int LineOf(JsonElement value) => LineOf(JsonMarshal.GetRawUtf8Value(value));
 
@@ -70,7 +74,19 @@ internal sealed partial class JsonText
         return replacement + new string('\n', token.ValueSpan.Count('\n'));
     }
 
-    private (int Line, string Why)? FirstProblem()
+    /// <summary>Finds a paste that is more than one definition. The parser would only report a symptom of it.</summary>
+    private static (int Line, string Why)? ProblemWithPaste(string text)
+    {
+        var requests = RequestLine().Matches(text);
+        if (requests is [] || (requests is [var only] && Token().Match(only.Value) is { Success: true, Index: 0 })) return null;
+
+        var wrong = requests.Take(2).Last();
+        var why = requests.Count > 1 ? "a second request begins here; keep one definition in each file"
+            : "this is a curl command, or a request that stores no definition; keep only the JSON body, without quotes around it";
+        return (text.AsSpan(0, wrong.Index).Count('\n') + 1, why);
+    }
+
+    private (int Line, string Why)? FirstProblem(string text)
     {
         var reader = new Utf8JsonReader(_bytes, new() { AllowTrailingCommas = true, MaxDepth = MaxDepth + 1 });
         try
@@ -94,14 +110,18 @@ internal sealed partial class JsonText
         {
             var line = (int)error.LineNumber.GetValueOrDefault();
             var lineStart = line == 0 ? 0 : _lineEnds[line - 1] + 1;
-            var offset = lineStart + (int)error.BytePositionInLine.GetValueOrDefault();
-            return (line + 1, $"not valid JSON: {SyntaxErrorCause(offset)}");
+            var offset = Math.Min(lineStart + (int)error.BytePositionInLine.GetValueOrDefault(), _bytes.Length);
+            return ProblemWithPaste(text) ?? (line + 1, $"not valid JSON: {SyntaxErrorCause(offset, reader.CurrentDepth)}");
         }
     }
 
-    private string SyntaxErrorCause(int offset) => _bytes.AsSpan(Math.Min(offset, _bytes.Length)) switch
+    private string SyntaxErrorCause(int offset, int depth) => _bytes.AsSpan(offset) switch
     {
         [] => "the text ends before every bracket and quote is closed",
+        _ when OpenEscape().IsMatch(Encoding.UTF8.GetString(_bytes, 0, offset)) => DoubleBackslashHint,
+        [(byte)'\n' or (byte)'\r' or (byte)'\t', ..] => "a string is not closed, or needs triple quotes for its line break or tab",
+        [(byte)'{', ..] when depth == 0 => "a second object begins here; keep one in each file",
+        [(byte)'`', ..] => "this is the fence of a Markdown code block; delete it",
         [> 127, ..] => "this line has a pasted character, such as a curly quote or a non-breaking space",
         [(byte)'\'', ..] => "names and strings need double quotes",
         _ => "there is a missing or extra comma, quote or bracket, here or just before",
@@ -117,4 +137,17 @@ internal sealed partial class JsonText
         """",
         RegexOptions.IgnorePatternWhitespace | RegexOptions.Multiline)]
     private static partial Regex Token();
+
+    [GeneratedRegex(@"^[ \t$]*(PUT|POST|GET|DELETE|HEAD|curl(\.exe)?)[ \t]+\S+", RegexOptions.Multiline)]
+    private static partial Regex RequestLine();
+
+    // Comments may come first. A request line has nothing after its path, unlike the synonym rule "get _all, everything".
+    [GeneratedRegex("""
+        \A(?>(\s|(//|\#).*|/\*[\s\S]*?\*/)*)((?i:PUT|POST|GET|DELETE)[ \t]+/?([^\s/]+/)*_[^\s,]+[ \t]*(\n|\{|\#|//|\z)
+        | (\$[ ])?curl(\.exe)?[ \t]+(-|["']|\S+:) | \{\s*"(script|_id|synonyms_set|count)"\s*:)
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex PasteStart();
+
+    [GeneratedRegex(@"\\(u[0-9a-fA-F]{0,3})?\z", RegexOptions.RightToLeft)]
+    private static partial Regex OpenEscape();
 }
