@@ -44,6 +44,7 @@ internal static class Decider
         OutsideTheCluster.SlotsOfTheOpenSet,
         OutsideTheCluster.OtherSlots,
         Reading.ElasticsearchIsUnreadable,
+        FileOverrides.AreDue,
 
         // The open set is carried through, then the next one is chosen.
         OpenSet.IsToBeStopped,
@@ -65,7 +66,7 @@ internal static class Decider
         if (decision.MayWaitForMoves) decision = BlockingMoves.TryCancel(view) ?? decision;
         var hopeless = decision.Kind == DecisionKind.Wait ? StuckClusterCheck.FindHaltReason(decision.Why, view) : null;
         if (hopeless is not null)
-            decision = Wait(view, decision.For, hopeless, StuckClusterCheck.GracePeriod(policy), decision.Slots);
+            decision = Wait(view, decision.For, hopeless, StuckClusterCheck.GracePeriod(hopeless, policy), decision.Slots);
         return WithinBudgets(view, decision);
     }
 

@@ -56,6 +56,9 @@ internal enum DecisionKind
 
     /// <summary>Delete the restart records of slots that left the load balancer early, and do not restart now.</summary>
     PutBack,
+
+    /// <summary>Set or clear the persistent values that override disabling settings of <c>elasticsearch.yml</c>.</summary>
+    Override,
 }
 
 internal enum WaitFor

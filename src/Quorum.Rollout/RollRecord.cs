@@ -22,6 +22,9 @@ internal sealed record RollRecord
     /// <summary>How every shutdown record of ours begins; the roll id follows.</summary>
     public const string ReasonPrefix = "quorum:";
 
+    /// <summary>The setting that <see cref="AllocationSet"/> stands for.</summary>
+    public static readonly SettingValue Restriction = new(Rules.DisablingSettings.Enable, "primaries", SettingSource.Persistent);
+
     /// <summary>Characters of a node's id that tell it from any other of a cluster; a set of 30 must fit into the record.</summary>
     private const int NodeIdLength = 6;
 
@@ -40,6 +43,9 @@ internal sealed record RollRecord
 
     /// <summary>By slot; null when the slot had no service.</summary>
     public ImmutableArray<PreviousRevision?> Previous { get; init; } = [];
+
+    /// <summary>By slot: the number of the revision that this roll or an earlier one chose. Null when it is not known.</summary>
+    internal ImmutableArray<string?> Intended { get; init; } = [];
 
     /// <summary>Slots in the order they were taken down; <see cref="SlotTouch.Set"/> numbers the sets from 1.</summary>
     public ImmutableArray<SlotTouch> Touched
@@ -108,6 +114,23 @@ internal sealed record RollRecord
     public string? NodeOf(int slot) => slot < Nodes.Length ? Nodes[slot] : null;
 
     internal string[] HeldBy(int slot) => Held.ElementAtOrDefault(slot)?.Split(',') ?? [];
+
+    /// <summary>Returns the next <see cref="Intended"/>. A slot that the goal leaves alone keeps its revision, unless that is foreign.</summary>
+    internal static ImmutableArray<string?> IntendedAfter(RollRecord? last, Goal goal, EcsSnapshot ecs) =>
+    [
+        .. from slot in goal.All.AsEnumerable()
+           let running = ecs.Slots[slot].TaskDefinition
+           let kept = running is null || last?.Explains(slot, running) != false ? running : last.Intended[slot]
+           select (goal.Slots[slot].Target ?? kept)?.Split(':')[^1],
+    ];
+
+    /// <summary>Returns false if somebody other than Quorum must have given this revision of its family to the slot.</summary>
+    internal bool Explains(int slot, string revision)
+    {
+        if (Intended.ElementAtOrDefault(slot) is not { } intended || revision.Split(':')[^1] == intended) return true;
+
+        return End != RollEnd.Completed && (revision == PreviousOf(slot)?.TaskDefinition || revision == PreviousOf(slot)?.Found);
+    }
 
     /// <summary>Some slot changes its Elasticsearch version: there is no way back for its data path.</summary>
     public bool ChangesVersion(Goal goal) => !goal.All.All(slot =>

@@ -140,7 +140,20 @@ internal sealed partial class RollView
     private bool HasClients(int slot) =>
         Goal.Slots[slot].IsBalanced || Goal.Data.Contains(slot) || (Cluster.Nodes[slot]?.Roles & SlotRoles.AnyData) > 0;
 
-    public bool AllocationIsOurs => Record.AllocationSet && Cluster.Allocation == AllocationEnable.Primaries;
+    /// <summary>The roll's own restriction of allocation is stored, even if a transient value hides it.</summary>
+    public bool AllocationIsOurs =>
+        Record.AllocationSet && Cluster.Settings.Persistent.GetValueOrDefault(Rules.DisablingSettings.Enable) == "primaries";
+
+    /// <summary>The disabling settings that others have set.</summary>
+    internal List<Rules.DisablingSetting> Leftovers => field ??= Rules.DisablingSettings.InCluster(Cluster.Settings, NodeFiles, DataNodes)
+        .FindAll(each => !(Record.AllocationSet && each.Setting == RollRecord.Restriction));
+
+    internal IEnumerable<IReadOnlyDictionary<string, string>> NodeFiles => Cluster.Nodes.OfType<NodeView>().Select(node => node.Settings);
+
+    /// <summary>The data nodes as they will be after the roll. Empty while one is away, because its attributes are unknown.</summary>
+    internal IReadOnlyList<NodeAttributes> DataNodes => field ??= Goal.Data.Overlaps(Away)
+        ? []
+        : [.. Goal.Data.AsEnumerable().Select(slot => AllocationFilter.AttributesOf(Goal.Slots[slot], Cluster.Nodes[slot]))];
 
     /// <summary>Copies are kept in place by restart records, else by the allocation setting.</summary>
     public bool UsesRecords => Policy.Suppression == SuppressionMode.RestartRecord && Cluster.ShutdownRecordsUsable;

@@ -168,7 +168,7 @@ internal static class PlantedBugs
         return new Hooks
         {
             Passes = call => !(isReset |= call.EndsWith("allocation.enable null", StringComparison.Ordinal)),
-            Cluster = (seen, _) => isReset ? seen with { Allocation = AllocationEnable.All } : seen,
+            Cluster = (seen, _) => isReset ? seen with { Settings = SettingLayers.Empty } : seen,
         };
     }
 

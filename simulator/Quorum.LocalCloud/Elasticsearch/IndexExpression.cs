@@ -39,7 +39,7 @@ internal sealed class IndexExpression(RestCall call, Route route)
         {
             if (IsExclusion(position)) isSelected &= !matches(_terms[position][1..]);
             else isSelected |= matches(_terms[position])
-                && (!_terms[position].Contains('*') || (IsVisibleTo(_terms[position], index) && MayUse(name)));
+                && (!_terms[position].Contains('*') || (IsVisibleTo(_terms[position], index) && MayUse(name, _terms[position])));
         }
 
         return isSelected;
@@ -60,9 +60,10 @@ internal sealed class IndexExpression(RestCall call, Route route)
         return isVisible && (IncludesClosed || !index.Outline.IsClosed);
     }
 
-    private bool MayUse(string name)
+    private bool MayUse(string name, string wildcard)
     {
         if (call.Caller is not { } caller || route.Wildcards == Wildcards.All) return true;
+        if (wildcard.EndsWith(Rest.FailuresSelector, StringComparison.Ordinal) && !caller.MaySelectFailures(name)) return false;
         if (route.Actions.All(action => Privileges.IsClusterAction(action) || caller.May(action, name))) return true;
 
         Authorization.RequireKnownPrivileges(caller);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
@@ -21,8 +22,13 @@ internal sealed class RestCall(ElasticsearchNode node, HttpRequest request, stri
     public string Body => body;
     public string? Authorization => request.Headers.Authorization;
     public string? RunAs => request.Headers["es-security-runas-user"];
+    /// <summary>They come from the path as it was sent, because the server has already decoded most of <see cref="Path"/>.</summary>
     public string[] Segments { get; } =
-        [.. (request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString)];
+    [
+        .. request.HttpContext.Features.Get<IHttpRequestFeature>()!.RawTarget.Split('?')[0]
+            .Split('/', StringSplitOptions.RemoveEmptyEntries)
+            .Select(Uri.UnescapeDataString),
+    ];
 
     /// <summary>Who asks; null on a node without security.</summary>
     public Security.Caller? Caller { get; set; }

@@ -5,9 +5,10 @@ namespace Quorum.Models.Elasticsearch;
 internal enum AllocationEnable { All, Primaries, NewPrimaries, None }
 
 /// <summary>The cluster settings that allocation and voting read, parsed once per change.</summary>
+/// <param name="Enable">Null if only the master's own configuration can have a value.</param>
 /// <param name="AwareOfZones">Overrides the master's own configuration, as <paramref name="ForcedZones"/> does; null: not set.</param>
 internal sealed record AllocationSettings(
-    AllocationEnable Enable,
+    AllocationEnable? Enable,
     bool RebalanceEnabled,
     IReadOnlyDictionary<string, string> Filters,
     bool DiskThreshold,
@@ -22,7 +23,7 @@ internal sealed record AllocationSettings(
     public static AllocationSettings From(ClusterState state)
     {
         return new AllocationSettings(
-            ParseEnable(state.Setting(Prefix + "enable")) ?? AllocationEnable.All,
+            ParseEnable(state.Setting(Prefix + "enable")),
             state.Setting("cluster.routing.rebalance.enable")?.ToLowerInvariant() is null or "all",
             AppliedFilters.FilterSettingsIn(state.Transient.UnionBy(state.Persistent, setting => setting.Key)),
             state.Setting(Prefix + "disk.threshold_enabled") != "false",

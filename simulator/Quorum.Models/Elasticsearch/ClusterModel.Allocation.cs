@@ -78,7 +78,7 @@ internal sealed partial class ClusterModel
             var (at, verdict) = (new Placement(state, copy, node), Decide(state, copy, node, null));
             if (verdict == AllocationVerdict.Yes) return StartOn(node);
             waits |= verdict == AllocationVerdict.Throttle;
-            if (IsEnabled(at) && !IsBusy(at)) unfit ??= node;
+            if (!IsBusy(at)) unfit ??= node;
         }
         // Better on a node that it has to leave than nowhere.
         return !waits && unfit is not null && StartOn(unfit);

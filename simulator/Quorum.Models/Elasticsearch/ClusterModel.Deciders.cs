@@ -13,7 +13,7 @@ internal sealed partial class ClusterModel
     {
         public AllocationSettings Settings => State.Allocation;
         public IndexState Index => Copy.Group.Index;
-        public AllocationEnable Enable => Index.Enable ?? Settings.Enable;
+        public AllocationEnable Enable => Index.Enable ?? Settings.Enable ?? (State.Master ?? Node).Enable;
 
         /// <summary>A primary that is allocated for the first time.</summary>
         public bool IsFresh => Copy.Primary && Copy.Group.InSync.Count == 0;

@@ -21,6 +21,11 @@ internal sealed record ClusterStateImage(
     public IReadOnlyDictionary<string, string>? Definitions { get; init; }
 
     public IReadOnlyList<SlmPolicy> SlmPolicies { get; init; } = [];
+
+    /// <summary>Null in the images of earlier versions, as <see cref="SlmMode"/> is.</summary>
+    public string? IlmMode { get; init; }
+
+    public string? SlmMode { get; init; }
 }
 
 internal sealed record IndexImage(
@@ -53,6 +58,8 @@ internal sealed partial class ClusterModel
         Security = state.Security,
         Definitions = state.Definitions,
         SlmPolicies = [.. state.SlmPolicies.Values],
+        IlmMode = state.IlmMode,
+        SlmMode = state.SlmMode,
     };
 
     private static IndexImage Capture(IndexState index) =>
@@ -80,6 +87,8 @@ internal sealed partial class ClusterModel
             Term = image.Term,
             Version = image.Version,
             VotingConfiguration = image.VotingConfiguration,
+            IlmMode = image.IlmMode is "STOPPING" or "STOPPED" ? "STOPPED" : "RUNNING",
+            SlmMode = image.SlmMode ?? "RUNNING",
         };
         state.VotingExclusions.AddRange(image.Exclusions);
         foreach (var (key, value) in image.Persistent) state.Persistent[key] = value;

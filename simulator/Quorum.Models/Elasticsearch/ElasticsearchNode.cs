@@ -24,6 +24,10 @@ internal sealed class ElasticsearchNode
     /// <summary><c>node.attr.*</c>, the zone among them.</summary>
     public IReadOnlyDictionary<string, string> Attributes => field ??= Start.Attributes();
 
+    internal AllocationEnable Enable => Start.Settings.Count == 0
+        ? AllocationEnable.All
+        : AllocationSettings.ParseEnable(Start.Settings.GetValueOrDefault("cluster.routing.allocation.enable")) ?? AllocationEnable.All;
+
     public AppliedFilters Filters => field ??= new(Start.Settings);
 
     /// <summary>Persistent id; empty until the node has opened its volume.</summary>

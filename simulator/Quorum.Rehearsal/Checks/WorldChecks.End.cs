@@ -40,6 +40,7 @@ internal sealed partial class WorldChecks
     /// <summary>Without a fault, no wait runs out, however busy the cluster is. A refusal is no wait.</summary>
     private void DoesNotGiveUp(Finding why)
     {
+        BlamesOnlyRealLeftovers(why);
         var isHealthy = _world.Scenario is { Faults: [], Change: not ChangeKind.MovedData, Reshaping: null or { DeadSlot: null } };
         var hasWaited = why.Patience > TimeSpan.Zero || why.Name is "draining" or "no-progress" or "roll-budget";
         if (isHealthy && hasWaited) Fail("gets-done", $"the run gives up on a healthy cluster: {why.Text}");
@@ -73,7 +74,7 @@ internal sealed partial class WorldChecks
         foreach (var record in state.Shutdowns.Values.Where(
             record => record.Reason.StartsWith(RollRecord.ReasonPrefix, StringComparison.Ordinal)))
             Fail("nothing-left", $"{when}: the restart record of node {record.NodeId} was not removed");
-        if (state.Setting("cluster.routing.allocation.enable") == "primaries")
+        if (state.Persistent.GetValueOrDefault("cluster.routing.allocation.enable") == "primaries")
             Fail("nothing-left", $"{when}: allocation is still restricted to primaries");
         CheckNoExclusionsLeft(when);
     }

@@ -52,6 +52,8 @@ internal sealed partial class Troubles
             FaultKind.ForeignExclusion => Foreign(via => _world.Search.AddVotingExclusions(via, [Nobody], [], out _)),
             FaultKind.ForeignRecord => Foreign(via => _world.Search.PutShutdown(
                 via, _world.Nodes.Volumes[slot].NodeId ?? "?", ShutdownType.Restart, TheirReason)),
+            FaultKind.LeftoverPersistentSetting or FaultKind.LeftoverTransientSetting or FaultKind.LeftoverIndexSetting =>
+                LeaveBehind(fault),
             FaultKind.ForeignDeploy => Deploy(slot),
             FaultKind.RunnerKilled or FaultKind.RunnerCancelled or FaultKind.RunnerStalled => StrikeRunner(fault),
             FaultKind.SecondRunner or FaultKind.ClockJump => StrikeRunner(fault),

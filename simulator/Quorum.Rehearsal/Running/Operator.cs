@@ -144,6 +144,9 @@ internal sealed partial class Operator
                 Goal = _world.Goal(SimWorld.OldRevision);
                 _policy = _policy with { EcsAlone = true };
                 break;
+            case ("no-leftovers" or "copies-return", _):
+                _watched.Trouble.FollowAdvice(result.WayOut);
+                break;
             case ("zero-replicas", _):
                 ChangeIndices(index => index.Replicas == 0, "index.number_of_replicas");
                 break;

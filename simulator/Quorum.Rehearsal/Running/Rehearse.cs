@@ -94,6 +94,7 @@ internal static class Rehearse
         var (world, checks) = (watched.World, watched.Checks);
         var people = new Operator(watched, prepare);
         watched.Trouble.Schedule();
+        checks.WatchForVainWaits();
         if (scenario.WriteEverySeconds > 0) KeepWriting(watched);
         people.Start();
         var stuck = PlayToTheEnd(watched, people);
@@ -136,6 +137,7 @@ internal static class Rehearse
     {
         var world = watched.World;
         watched.Trouble.End();
+        watched.Trouble.ResetLeftovers();
         watched.Weather?.End();
         watched.Shrinks.End();
         var limit = world.Queue.Now + SettlingLimit;

@@ -107,8 +107,6 @@ internal sealed class SimEcs(WatchedWorld watched, SimRunner runner, SlotMap? ma
 /// <summary>Asks a node that has a master, as the real client does. Single requests go astray to nodes that have none.</summary>
 internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, SlotMap? map = null) : IElasticsearchPort
 {
-    private const string AllocationEnableName = "cluster.routing.allocation.enable";
-
     private readonly ClusterModel _search = watched.World.Search;
     private readonly SnapshotReader _reader = SnapshotReader.Of(watched.World);
 
@@ -143,9 +141,8 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
     public ValueTask DeleteShutdownRecordAsync(string nodeId, CancellationToken cancellation) => Write($"DELETE shutdown {nodeId}", via =>
         _search.DeleteShutdown(via, nodeId) is UpdateOutcome.NoMaster ? UpdateOutcome.NoMaster : UpdateOutcome.Done);
 
-    public ValueTask SetAllocationPrimariesAsync(bool primaries, CancellationToken cancellation) =>
-        Write($"PUT {AllocationEnableName} {(primaries ? "primaries" : "null")}", via =>
-            _search.PutSettings(via, new Dictionary<string, string?> { [AllocationEnableName] = primaries ? "primaries" : null }));
+    public ValueTask PutSettingsAsync(IReadOnlyDictionary<string, string?> values, CancellationToken cancellation) => Write(
+        $"PUT {string.Join(", ", values.Select(each => $"{each.Key} {each.Value ?? "null"}"))}", via => _search.PutSettings(via, values));
 
     /// <summary>It is not answered in time while a primary is missing.</summary>
     public ValueTask FlushAsync(CancellationToken cancellation) => Write("POST _flush", via =>
@@ -177,8 +174,8 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         return runner.Hooks.WorkDone(done);
     }
 
-    public ValueTask<string[]> ThrottledOnAsync(string index, int shard, CancellationToken cancellation) =>
-        runner.CallAsync(CallKind.Search, "", () => Via()?.Cluster is { } state ? _reader.ThrottledOn(state, index, shard) : []);
+    public ValueTask<NodeDecision[]> ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation) =>
+        runner.CallAsync(CallKind.Search, "", () => Via()?.Cluster is { } state ? _reader.Explain(state, index, shard, primary) : []);
 
     private ClusterSnapshot Read(DateTimeOffset at, int slots)
     {

@@ -11,6 +11,7 @@ internal enum FaultKind
     ForeignSetting, ForeignExclusion, ForeignRecord, ForeignDeploy,
     SnapshotRunning, IndexCreated, PendingTasks,
     NotJoined, NotJoinedWith401, CannotTakeShards,
+    LeftoverPersistentSetting, LeftoverTransientSetting, LeftoverIndexSetting,
 }
 
 /// <summary>One fault with its time. Calls fail within the window with the probability <see cref="Amount"/>.</summary>

@@ -10,7 +10,13 @@ internal static class FaultPlanner
     private const double CalmShare = 0.15;
 
     private const int MostKinds = 6, MostPerKind = 3;
-    private static readonly FaultKind[] All = Enum.GetValues<FaultKind>();
+    /// <summary>The share of seeds with leftovers, of those in which they are the only faults, and of leftovers that precede the roll.</summary>
+    private const double LeftoverShare = 0.2, AloneShare = 0.5, BeforeShare = 0.3;
+
+    public static readonly FaultKind[] Leftovers =
+        [FaultKind.LeftoverPersistentSetting, FaultKind.LeftoverTransientSetting, FaultKind.LeftoverIndexSetting];
+
+    private static readonly FaultKind[] All = [.. Enum.GetValues<FaultKind>().Except(Leftovers)];
 
     /// <param name="share">Of the time that a roll of these slots takes: faults begin within it.</param>
     /// <returns>Faults in the order of their times, and when the last one ends (seconds after the roll's begin).</returns>
@@ -27,6 +33,21 @@ internal static class FaultPlanner
             for (var times = 1 + random.Next(MostPerKind); times > 0; times--) faults.Add(Draw(random, kind, span, slots.Length));
         }
         return ([.. faults.OrderBy(fault => fault.At)], faults.Max(fault => fault.At + fault.For) + 30);
+    }
+
+    /// <summary>Adds forgotten settings to some seeds. They have a stream of their own, so the other faults stay as they are.</summary>
+    public static Scenario WithLeftovers(SeededRandom random, Scenario scenario)
+    {
+        if (scenario.Faults is [] || !random.Chance(LeftoverShare)) return scenario;
+
+        var others = random.Chance(AloneShare) ? [] : scenario.Faults;
+        var (leftovers, safety) = Plan(random, scenario.Slots, new HashSet<FaultKind> { Leftovers[random.Next(Leftovers.Length)] });
+        var timed = leftovers.Select(fault => random.Chance(BeforeShare) ? fault with { At = 0 } : fault);
+        return scenario with
+        {
+            Faults = [.. others.Concat(timed).OrderBy(fault => fault.At)],
+            SafetySeconds = Math.Max(safety, scenario.SafetySeconds),
+        };
     }
 
     private static Fault Draw(SeededRandom random, FaultKind kind, double span, int slots)

@@ -28,7 +28,7 @@ internal static class ScenarioGenerator
         var indices = Indices(content, tiers, slots.Length);
         var kind = Change(change);
         var (faults, safety) = FaultPlanner.Plan(random.Fork("faults"), slots, only);
-        return Refreshing(random.Fork("instances"), new Scenario
+        var scenario = Refreshing(random.Fork("instances"), new Scenario
         {
             Seed = seed,
             Slots = slots,
@@ -48,6 +48,7 @@ internal static class ScenarioGenerator
             Facts = Facts(random.Fork("facts")),
             RecoveryBytesPerSecond = change.Chance(0.2) ? 4L << 20 : 40L << 20,
         });
+        return only is null ? FaultPlanner.WithLeftovers(random.Fork("leftovers"), scenario) : scenario;
     }
 
     /// <summary>

@@ -5,7 +5,6 @@ using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Rules;
-using AllocationEnable = Quorum.Rollout.Observing.AllocationEnable;
 using CopyState = Quorum.Rollout.Observing.CopyState;
 using HealthStatus = Quorum.Rollout.Observing.HealthStatus;
 using ModelHealth = Quorum.Models.Elasticsearch.HealthStatus;
@@ -71,6 +70,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
                 epoch + node.StartedAt)
             {
                 Attributes = node.Attributes,
+                Settings = node.Start.Settings,
                 CopyRate = (long)search.ConfiguredRateOf(node),
             };
             joined |= SlotSet.Of(slot);
@@ -107,9 +107,12 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
             AbsentVoters = absentVoters,
             VotingExclusions = [.. state.VotingExclusions.Select(exclusion => exclusion.NodeName)],
             ShutdownRecords = ShutdownRecordsOf(state),
-            Allocation = state.Setting("cluster.routing.allocation.enable") is { } set
-                ? Enum.Parse<AllocationEnable>(set.Replace("_", "", StringComparison.Ordinal), ignoreCase: true)
-                : AllocationEnable.All,
+            Settings = new()
+            {
+                Transient = state.Transient.ToDictionary(),
+                Persistent = state.Persistent.ToDictionary(),
+                File = state.Master?.Start.Settings ?? SettingLayers.Empty.File,
+            },
             StuckSettings = FilterSettings(state),
             ExclusionsNeedRepair = state.Persistent.Count > 0 && ExclusionsOf(state).NeedRepair,
             SnapshotsInFlight = state.Repositories.Values.Sum(each => each.Snapshots.Count(snapshot => snapshot.EndedAt is null)),
@@ -133,13 +136,18 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
         copy => Recoveries.NameOf(copy.Group.Index.Name, copy.Group.Number, (copy.Target ?? copy.Node)!.Name),
         copy => Of(copy.Group, search.Recovered(copy)));
 
-    public string[] ThrottledOn(ClusterState state, string index, int shard)
+    public NodeDecision[] Explain(ClusterState state, string index, int shard, bool primary)
     {
-        var replica = state.Index(index)?.Shards[shard].Copies.Find(copy => copy is { Primary: false, Node: null });
-        if (replica is null) return [];
+        var copy = state.Index(index)?.Shards[shard].Copies.Find(each => each.Primary == primary && each.Node is null);
+        return copy is null ? [] : [.. state.Nodes.Where(node => node.Roles.HoldsData()).Select(DecideOn)];
 
-        var throttled = state.Nodes.Where(node => search.Decide(state, replica, node, null) == AllocationVerdict.Throttle);
-        return [.. throttled.Select(node => node.Name)];
+        NodeDecision DecideOn(ElasticsearchNode node)
+        {
+            var words = new List<DeciderWord>();
+            var verdict = search.Decide(state, copy, node, words);
+            var refusals = words.Where(word => word.Verdict == AllocationVerdict.No);
+            return new(node.Name, verdict == AllocationVerdict.Throttle, refusals.ToDictionary(word => word.Decider, word => word.Explanation));
+        }
     }
 
     public static Exclusions ExclusionsOf(ClusterState state) =>
@@ -183,6 +191,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
                Bytes = ReadsSizes && shard.ActiveCopies > 0 ? shard.Bytes : 0,
                LeastCopies = ReadsSizes ? index.AutoExpand?.Least + 1 : null,
                MostPerNode = index.MostPerNode,
+               Enable = index.Settings.GetValueOrDefault(PlacementRules.IndexEnable),
                AwaitsItsData = shard.Primary is { Node: null, IsNew: false },
                Tiers = tiers,
                Filter = filter,

@@ -44,8 +44,8 @@ internal interface IElasticsearchPort
     /// <summary>Deleting one that is not there is success.</summary>
     ValueTask DeleteShutdownRecordAsync(string nodeId, CancellationToken cancellation);
 
-    /// <summary><c>cluster.routing.allocation.enable</c>: primaries, or back to its default.</summary>
-    ValueTask SetAllocationPrimariesAsync(bool primaries, CancellationToken cancellation);
+    /// <summary>Sets persistent cluster settings. A null value removes a setting.</summary>
+    ValueTask PutSettingsAsync(IReadOnlyDictionary<string, string?> values, CancellationToken cancellation);
 
     /// <summary>Does not wait for long. A roll goes on whether it succeeds or not.</summary>
     ValueTask FlushAsync(CancellationToken cancellation);
@@ -65,8 +65,9 @@ internal interface IElasticsearchPort
     /// <returns>The progress of each running recovery, by <see cref="Observing.Recoveries.NameOf"/>.</returns>
     internal ValueTask<Dictionary<string, WorkDone>> RecoveriesAsync(CancellationToken cancellation) => new(result: []);
 
-    /// <returns>The names of the nodes that would take the shard's unassigned replica if fewer recoveries were running.</returns>
-    internal ValueTask<string[]> ThrottledOnAsync(string index, int shard, CancellationToken cancellation) => new(result: []);
+    /// <returns>The decision on each data node about an unassigned copy of the shard. Empty if that copy has a node by now.</returns>
+    internal ValueTask<NodeDecision[]> ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation) =>
+        new(result: []);
 
     /// <summary>Returns true when the cluster state is still that of the last read, and false in any doubt. It costs one request.</summary>
     internal ValueTask<bool> IsUnchangedAsync(CancellationToken cancellation) => new(false);

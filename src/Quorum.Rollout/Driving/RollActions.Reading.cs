@@ -73,7 +73,8 @@ internal sealed partial class RollActions
     private DateTimeOffset? StuckSince(DateTimeOffset now)
     {
         if (_cluster is not { Health: HealthStatus.Yellow, IsStill: true } || _cluster.Joined != Goal.All) return null;
-        var isHeldBack = _cluster.Allocation != AllocationEnable.All || _cluster.ShutdownRecords.Any(record => record.IsOurs);
+        var isRestricted = _cluster.Settings.Find(RollRecord.Restriction.Name)?.Value.ToLowerInvariant() is not (null or "all");
+        var isHeldBack = isRestricted || _cluster.ShutdownRecords.Any(record => record.IsOurs);
         if (!isHeldBack) return Memory.StuckSince ?? now;
         return now - Memory.StuckSince >= policy.StaleReadWindow ? Memory.StuckSince : null;
     }

@@ -16,12 +16,14 @@ internal sealed partial class RollActions
     private static readonly TimeSpan MeasureInterval = TimeSpan.FromSeconds(15);
 
     private readonly TransferTracker _transferTracker = new(world);
+    private readonly RefusalTracker _refusalTracker = new(world.Elasticsearch, policy);
     private DateTimeOffset _measuredAt;
     private int _measurementCount;
 
     public async ValueTask TrackProgressAsync(Observation observation, Decision wait, CancellationToken cancellation)
     {
-        if (Memory.Recoveries is not null) Memory = Memory with { Recoveries = null };
+        var refusal = await _refusalTracker.TrackAsync(observation, Goal, wait.Why, cancellation);
+        if (Memory.Recoveries is not null || Memory.Refusal != refusal) Memory = Memory with { Recoveries = null, Refusal = refusal };
         if (wait.Why?.Name == WorkRules.SnapshotRuleName) Memory = WorkRules.TrackAwaitedBackup(Memory, _cluster);
         if (wait.Why is { AwaitsWork: true } finding) Memory = await _transferTracker.TrackAsync(finding, Memory, _cluster, cancellation);
 
@@ -69,7 +71,8 @@ internal sealed partial class RollActions
         var throttledOn = new Dictionary<string, SlotSet>();
         foreach (var shard in batches[_measurementCount++ % batches.Count])
         {
-            var names = await NullIfRefusedAsync(world.Elasticsearch.ThrottledOnAsync(shard.Index, shard.Number, cancellation)) ?? [];
+            var nodes = await NullIfRefusedAsync(world.Elasticsearch.ExplainAsync(shard.Index, shard.Number, primary: false, cancellation));
+            var names = (nodes ?? []).Where(node => node.IsThrottled).Select(node => node.Node);
             throttledOn[$"{shard}"] = SlotSet.Of(names.Select(Goal.IndexOf).Where(slot => slot >= 0));
         }
 

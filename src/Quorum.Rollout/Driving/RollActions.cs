@@ -147,6 +147,9 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 Memory = Memory with { PutBackAt = world.Clock.Now };
                 await UnsuppressAsync(observation.Cluster);
                 break;
+            case DecisionKind.Override:
+                await world.Elasticsearch.PutSettingsAsync(FileOverrides.WritesFor(new(observation, Goal, policy)), CancellationToken.None);
+                break;
             case DecisionKind.Retry:
                 await RetryAsync();
                 break;
@@ -283,8 +286,11 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         }
         // Noted first: a setting says nothing about who made it.
         if (!_record!.AllocationSet) await SaveAsync(_record with { AllocationSet = true });
-        await world.Elasticsearch.SetAllocationPrimariesAsync(true, CancellationToken.None);
+        await SetAllocationAsync(RollRecord.Restriction.Value);
     }
+
+    private ValueTask SetAllocationAsync(string? value) => world.Elasticsearch.PutSettingsAsync(
+        new Dictionary<string, string?> { [RollRecord.Restriction.Name] = value }, CancellationToken.None);
 
     private async ValueTask UnsuppressAsync(ClusterSnapshot cluster)
     {
@@ -293,7 +299,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
             cluster.ShutdownRecords.Where(record => record.IsOurs)
                 .Select(record => world.Elasticsearch.DeleteShutdownRecordAsync(record.NodeId, CancellationToken.None).AsTask()));
         if (!_record!.AllocationSet) return;
-        await world.Elasticsearch.SetAllocationPrimariesAsync(false, CancellationToken.None);
+        await SetAllocationAsync(FileOverrides.ResetValueOf(RollRecord.Restriction.Name, cluster.Settings));
         _record = _record with { AllocationSet = false };
     }
 

@@ -202,7 +202,8 @@ internal sealed class RollDriver(RollWorld world, Policy policy)
         if (down.IsEmpty) return observed;
 
         var ofRunningNodes = cluster.ShutdownRecords.RemoveAll(record => record.Slot < 0 || down.Contains(record.Slot));
-        return observed with { Cluster = cluster with { ShutdownRecords = ofRunningNodes, Allocation = AllocationEnable.All } };
+        var unrestricted = observed.Record with { AllocationSet = false };
+        return observed with { Cluster = cluster with { ShutdownRecords = ofRunningNodes }, Record = unrestricted };
 
         bool IsDown(int slot)
         {

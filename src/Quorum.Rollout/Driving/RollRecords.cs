@@ -22,6 +22,7 @@ internal static class RollRecords
             Fingerprint = goal.Fingerprint,
             Since = now,
             Previous = [.. Enumerable.Range(0, goal.Slots.Length).Select(slot => Previous(slot, ecs, cluster, unfinished))],
+            Intended = RollRecord.IntendedAfter(found, goal, ecs),
             Nodes = found?.Nodes ?? [],
             Held = unfinished?.Held ?? [],
             AllocationSet = found?.AllocationSet ?? false,
@@ -36,13 +37,18 @@ internal static class RollRecords
     /// The record of an unfinished roll, after a later run has found every slot on its revision. Slots that are not on what they ran
     /// before stay touched, so that they can be taken back.
     /// </summary>
-    /// <returns>Null when it is finished already, or when the run left some of its slots as they were.</returns>
+    /// <returns>Null when it is up to date already, or when the run left some of its slots as they were.</returns>
     internal static RollRecord? Finished(RollRecord? found, Goal goal, Observation seen)
     {
-        if (found is not { End: RollEnd.Running or RollEnd.Halted } || seen.Cluster.Unread is not null) return null;
+        if (found is null || seen.Cluster.Unread is not null) return null;
+
+        // The goal can be met without a roll, as when the team has adopted a manual change.
+        var updated = found with { Intended = RollRecord.IntendedAfter(found, goal, seen.Ecs) };
+        if (found.End is not (RollEnd.Running or RollEnd.Halted))
+            return updated.Intended.SequenceEqual(found.Intended) ? null : updated;
         if (!found.TouchedSlots.All(slot => goal.Slots[slot].Target is not null)) return null;
         var touched = found.Touched.RemoveAll(touch => found.PreviousOf(touch.Slot)?.TaskDefinition == goal.Slots[touch.Slot].Target);
-        return found.TurnForward() with
+        return updated.TurnForward() with
         {
             End = RollEnd.Completed,
             EndReason = "",

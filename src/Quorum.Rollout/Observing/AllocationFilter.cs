@@ -17,6 +17,9 @@ internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Va
     }
 }
 
+/// <summary>Returns a node's attribute: an empty string if the node lacks it, and null if its value is not known.</summary>
+internal delegate string? NodeAttributes(string name);
+
 /// <summary>The <c>require</c>, <c>include</c> and <c>exclude</c> settings of an index or of the cluster.</summary>
 internal sealed class AllocationFilter
 {
@@ -65,7 +68,9 @@ internal sealed class AllocationFilter
         return rest.EndsWith(parts[^1], StringComparison.Ordinal);
     }
 
-    public bool Admits(NodeView node) => Admits(attribute => ValueOf(node, attribute));
+    public static NodeAttributes AttributesOf(NodeView node) => attribute => ValueOf(node, attribute);
+
+    public bool Admits(NodeView node) => Admits(AttributesOf(node));
 
     /// <summary>Returns whether the allocation filter allows shards on the node, ignoring conditions on node names.</summary>
     public bool AdmitsAttributesOf(NodeView node) =>
@@ -76,7 +81,9 @@ internal sealed class AllocationFilter
     /// attribute whose value is not known yet is assumed to be met.
     /// </summary>
     /// <param name="node">Null while the slot has no node.</param>
-    public bool Admits(RollSlot slot, NodeView? node) => Admits(attribute => attribute switch
+    public bool Admits(RollSlot slot, NodeView? node) => Admits(AttributesOf(slot, node));
+
+    public static NodeAttributes AttributesOf(RollSlot slot, NodeView? node) => attribute => attribute switch
     {
         "_name" => slot.Name,
         "zone" => slot.Zone,
@@ -85,7 +92,15 @@ internal sealed class AllocationFilter
         _ when node is not null => ValueOf(node, attribute),
         "_id" => "new",
         _ => null,
-    });
+    };
+
+    public bool Admits(NodeAttributes valueOf)
+    {
+        var includes = _rules.FindAll(rule => rule.Kind == "include");
+        return _rules.Except(includes).All(IsSatisfied) && (includes.Count == 0 || includes.Exists(IsSatisfied));
+
+        bool IsSatisfied(Rule rule) => valueOf(rule.Attribute) is not { } value || rule.Admits(value);
+    }
 
     public override string ToString() => string.Join(" and ", _rules.Select(rule => rule.Text));
 
@@ -115,17 +130,6 @@ internal sealed class AllocationFilter
         var texts = _rules.Where(rule => rule.Attribute != "_name").Select(rule => rule.Text);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', texts)));
         return Convert.ToHexStringLower(hash.AsSpan(0, KeyBytes));
-    }
-
-    /// <param name="valueOf">
-    /// Returns an empty string when the node lacks the attribute, and null when the value is not known.
-    /// </param>
-    private bool Admits(Func<string, string?> valueOf)
-    {
-        var includes = _rules.FindAll(rule => rule.Kind == "include");
-        return _rules.Except(includes).All(IsSatisfied) && (includes.Count == 0 || includes.Exists(IsSatisfied));
-
-        bool IsSatisfied(Rule rule) => valueOf(rule.Attribute) is not { } value || rule.Admits(value);
     }
 
     private sealed record Rule(string Text, string Kind, string Attribute, string[] Patterns)

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
+using System.Globalization;
 
 namespace Quorum.Rollout.Observing;
-
-internal enum AllocationEnable { All, Primaries, NewPrimaries, None }
 
 /// <summary>What Elasticsearch said of itself at one moment.</summary>
 internal sealed record ClusterSnapshot
@@ -64,7 +63,8 @@ internal sealed record ClusterSnapshot
 
     public ImmutableArray<ShutdownRecord> ShutdownRecords { get; init; } = [];
 
-    public AllocationEnable Allocation { get; init; }
+    /// <summary>The cluster settings, with the file of the elected master.</summary>
+    public SettingLayers Settings { get; init; } = SettingLayers.Empty;
 
     /// <summary>The cluster's allocation filters, as <c>name=value</c>, e.g. <c>cluster.routing.allocation.exclude._name</c>.</summary>
     public ImmutableArray<string> StuckSettings
@@ -85,7 +85,7 @@ internal sealed record ClusterSnapshot
     internal (int Incoming, int Outgoing) RecoveryLimits { get; init; } = (DefaultRecoveries, DefaultRecoveries);
 
     /// <summary><c>cluster.routing.allocation.total_shards_per_node</c>; null when there is no limit.</summary>
-    internal int? MostPerNode { get; init; }
+    internal int? MostPerNode => ShardView.ParseLimit(Settings.Find(Rules.DisablingSettings.ShardLimit)?.Value);
 
     /// <summary>No copy is on its way to a node.</summary>
     internal bool IsStill => Initializing + Relocating + InFlightFetches == 0;
@@ -123,6 +123,9 @@ internal sealed record NodeView(
     double LowWatermark = 0.85)
 {
     internal IReadOnlyDictionary<string, string>? Attributes { get; init; }
+
+    /// <inheritdoc cref="SettingLayers.File"/>
+    internal IReadOnlyDictionary<string, string> Settings { get; init; } = SettingLayers.Empty.File;
 
     /// <summary>The bytes that it copies in a second, for all its recoveries together. Null when no limit is known.</summary>
     internal long? CopyRate { get; init; }
@@ -198,6 +201,9 @@ internal sealed record ShardView
     /// <summary><c>index.routing.allocation.total_shards_per_node</c>; null when there is no limit.</summary>
     internal int? MostPerNode { get; init; }
 
+    /// <summary><c>index.routing.allocation.enable</c> in lower case; null when it is not set.</summary>
+    internal string? Enable { get; init; }
+
     internal CopyFailure? Failure { get; init; }
 
     /// <summary>The shard has had data, and its primary has no node.</summary>
@@ -218,6 +224,12 @@ internal sealed record ShardView
     public int Unassigned { get; }
 
     internal bool IsMoving { get; }
+
+    /// <returns>Null for no limit.</returns>
+    internal static int? ParseLimit(string? text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var limit) && limit > 0 ? limit : null;
+
+    internal bool IsSameShard(ShardView? other) => Index == other?.Index && Number == other.Number;
 
     /// <summary>A copy that serves is left when these slots are down.</summary>
     public bool HasStartedOutside(SlotSet set) => StartedOutside(set) > 0;

@@ -67,6 +67,9 @@ internal sealed record RollMemory
     /// <summary>What was measured during the last wait, if relocations seemed to hold back a missing copy.</summary>
     internal Recoveries? Recoveries { get; init; }
 
+    /// <summary>Why Elasticsearch does not assign a copy that the run waits for; null unless waiting cannot help.</summary>
+    internal Rules.LastingRefusal? Refusal { get; init; }
+
     /// <summary>The first backup that ran while this run waited for snapshots, since its last stop.</summary>
     internal string? AwaitedBackup { get; init; }
 

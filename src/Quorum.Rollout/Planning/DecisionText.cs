@@ -24,6 +24,7 @@ internal static class DecisionText
             DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" as soon as its instance is ready. For now, {why}" : "")}",
             DecisionKind.Unsuppress =>
                 $"let shards move again{(slots.Length == 0 ? "" : $": Quorum tells Elasticsearch that the restart of {slots} is over")}",
+            DecisionKind.Override => DescribeOverrides(Cases.FileOverrides.WritesFor(new(observation, goal, policy))),
             DecisionKind.Retry => $"retry the shard copies that failed to start{(slots.Length == 0 ? "" : $" on {slots}")}",
             DecisionKind.CancelMoves when observation.Memory.Recoveries is null =>
                 $"cancel shard moves to {slots}, so that no shard has its only copy on a node that is stopping",
@@ -62,6 +63,10 @@ internal static class DecisionText
         WaitFor.Reading when why.Length == 0 => "reading the current state again",
         _ => $"waiting: {why}",
     };
+
+    private static string DescribeOverrides(Dictionary<string, string?> writes) => writes.ContainsValue(null)
+        ? "clear the persistent values that overrode the previous elasticsearch.yml"
+        : "override the settings of elasticsearch.yml that would block the roll, until no node has that file";
 
     private static string DescribeSuppression(Observation observation, Policy policy) =>
         policy.Suppression == SuppressionMode.RestartRecord && observation.Cluster.ShutdownRecordsUsable

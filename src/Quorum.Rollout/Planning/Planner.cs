@@ -27,6 +27,7 @@ internal sealed class Planner
         {
             Forecast = Forecast.Of(setsToCome, observation, goal, policy),
             Halt = planner._halt,
+            Leftovers = [.. planner._view.Leftovers.Select(planner.Describe)],
             Refusal = planner._view.WouldLose is null ? null : AllRules.KeepsShards.Check(planner._view, SlotSet.Empty),
         };
     }
@@ -58,6 +59,11 @@ internal sealed class Planner
             "remove the allocation restrictions that an interrupted roll left on these slots; nothing is restarted");
     }
 
+    private string Describe(DisablingSetting leftover) =>
+        leftover is { BlocksRolls: true, Setting.Source: SettingSource.File } && !_view.Outdated.IsEmpty
+            ? $"{leftover}. The roll first overrides it with a persistent value, and clears that when no node has the file any more"
+            : $"{leftover}, and the smoke test fails. To reset it: {leftover.ResetRequest}";
+
     private void AddNewSlots() => Add(PlannedAction.Create, _view.Missing, "new slots: they hold no data yet");
 
     private void AddRestarts(bool areSomeStartedFirst)
@@ -77,7 +83,7 @@ internal sealed class Planner
         {
             var imagined = _view.Observation with { Record = record };
             var choice = SetChooser.Choose(new RollView(imagined, goal, policy), remaining);
-            var blocked = choice.Why;
+            var blocked = StuckClusterCheck.FindHaltReason(choice.Why, _view) ?? choice.Why;
             if (blocked is not null) choice = SetChooser.Choose(new RollView(imagined, goal, withoutRules), remaining);
             var set = choice.Why is null ? choice.Slots : SlotSet.Of(choice.Slots.First);
             var isCanary = record.SetsDone == 0 && set.Count == 1 && remaining.Count > 1 && policy.Canary;
@@ -97,7 +103,8 @@ internal sealed class Planner
             var blocked = SetChooser.Choose(view, outdated).Why;
             if (blocked is null || policy.SkipRules.Contains(blocked.Name)) break;
             if (blocked.Patience <= TimeSpan.Zero) return blocked;
-            if (StuckClusterCheck.FindHaltReason(blocked, view) is { } hopeless) return hopeless;
+            if (StuckClusterCheck.FindHaltReason(blocked, view) is { } hopeless)
+                return hopeless.Patience > TimeSpan.Zero ? null : hopeless;
 
             policy = policy with { SkipRules = policy.SkipRules.Add(blocked.Name) };
         }

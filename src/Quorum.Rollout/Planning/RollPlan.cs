@@ -18,6 +18,9 @@ internal sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArra
     /// <summary>What would halt the roll before its first stop, because no wait can end it.</summary>
     internal Finding? Halt { get; init; }
 
+    /// <summary>Describes each setting that disables the cluster, and what ends it.</summary>
+    internal IReadOnlyList<string> Leftovers { get; init; } = [];
+
     internal string? SkippedRules => Overrides.IsEmpty ? null : $"safety rules switched off: {string.Join(", ", Overrides)}";
 
     /// <summary>Same input, same text, to the byte.</summary>

@@ -134,8 +134,8 @@ internal static class InnerRoll
         public ValueTask DeleteShutdownRecordAsync(string nodeId, CancellationToken cancellation) =>
             port.DeleteShutdownRecordAsync(nodeId, cancellation);
 
-        public ValueTask SetAllocationPrimariesAsync(bool primaries, CancellationToken cancellation) =>
-            port.SetAllocationPrimariesAsync(primaries, cancellation);
+        public ValueTask PutSettingsAsync(IReadOnlyDictionary<string, string?> values, CancellationToken cancellation) =>
+            port.PutSettingsAsync(values, cancellation);
 
         public ValueTask FlushAsync(CancellationToken cancellation) => port.FlushAsync(cancellation);
 
@@ -151,7 +151,7 @@ internal static class InnerRoll
         ValueTask<Dictionary<string, WorkDone>> IElasticsearchPort.RecoveriesAsync(CancellationToken cancellation) =>
             port.RecoveriesAsync(cancellation);
 
-        ValueTask<string[]> IElasticsearchPort.ThrottledOnAsync(string index, int shard, CancellationToken cancellation) =>
-            port.ThrottledOnAsync(index, shard, cancellation);
+        ValueTask<NodeDecision[]> IElasticsearchPort.ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation) =>
+            port.ExplainAsync(index, shard, primary, cancellation);
     }
 }

@@ -49,6 +49,10 @@ internal sealed class RemovalMarks
     public static bool IsOurs(ShutdownRecord record) =>
         record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
 
+    /// <summary>Returns true while Quorum's own filter drains a slot.</summary>
+    public static bool IsDraining(SettingLayers settings) =>
+        OwnNames(Exclusions.Items(settings.Find(Exclusions.NameSetting)?.Value ?? "")).Any();
+
     /// <summary>Returns the slot names that Quorum added to a filter or to the voting exclusions.</summary>
     public static IEnumerable<string> OwnNames(IEnumerable<string> names) => names
         .Where(name => name.EndsWith(OwnerSuffix, StringComparison.Ordinal))

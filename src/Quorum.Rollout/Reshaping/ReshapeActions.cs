@@ -12,6 +12,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     private readonly HashSet<ReshapeKind> _executedKinds = [];
     private readonly LeftoverShardFiles _leftoverFiles = new(shape.Staying - shape.Goal.Data);
     private readonly TransferTracker _transferTracker = new(world);
+    private readonly RefusalTracker _refusalTracker = new(world.Elasticsearch, policy);
     private RollMemory _memory = new() { StartedAt = world.Clock.Now, LastActionAt = world.Clock.Now };
     private string? _bootstrapMarker;
     private bool _hasPassedPreflight;
@@ -71,8 +72,12 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         if (view.RollView.ClusterRead && _drain is not null) RecordProgress(view, _drain);
     }
 
-    public async ValueTask TrackProgressAsync(ReshapeView view, Finding waitReason, CancellationToken cancellation) =>
-        _memory = await _transferTracker.TrackAsync(waitReason, _memory, view.Cluster, cancellation);
+    public async ValueTask TrackProgressAsync(ReshapeView view, Finding? waitReason, CancellationToken cancellation)
+    {
+        var refusal = await _refusalTracker.TrackAsync(view.RollView.Observation, view.RollView.Goal, waitReason, cancellation);
+        _memory = _memory with { Refusal = refusal };
+        if (waitReason is { AwaitsWork: true }) _memory = await _transferTracker.TrackAsync(waitReason, _memory, view.Cluster, cancellation);
+    }
 
     public void RecordAction(ReshapeView view, ReshapeDecision decision)
     {

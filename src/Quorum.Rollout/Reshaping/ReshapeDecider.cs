@@ -50,7 +50,7 @@ internal static class ReshapeDecider
     public static ReshapeDecision Wait(ReshapeView view, Finding reason, TimeSpan timeout, SlotSet slots = default)
     {
         var haltReason = StuckClusterCheck.FindHaltReason(reason, view.RollView);
-        if (haltReason is not null) return Wait(view, haltReason, StuckClusterCheck.GracePeriod(view.Policy), slots);
+        if (haltReason is not null) return Wait(view, haltReason, StuckClusterCheck.GracePeriod(haltReason, view.Policy), slots);
 
         var wait = new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [reason] };
         var memory = view.RollView.Memory;

@@ -99,7 +99,7 @@ internal sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             case ReshapeKind.Halt:
                 return CreateResult(RollEnd.Halted, await ExplainStalledDrainAsync(view, decision, cancellation));
             case ReshapeKind.Wait:
-                if (decision.Why is [{ AwaitsWork: true } waitReason]) await _actions.TrackProgressAsync(view, waitReason, cancellation);
+                await _actions.TrackProgressAsync(view, decision.Why.FirstOrDefault(), cancellation);
                 await PauseAsync(_actions.TimeWaiting, cancellation);
                 return null;
             default:

@@ -66,13 +66,14 @@ internal static class AllRules
             NoWait,
             TopologyRules.HighlyAvailable),
         new(
-            "no-leftovers",
-            "someone else has switched allocation off, is draining a slot, or has left a voting exclusion or shutdown record",
+            ClusterRules.NoLeftoversName,
+            "someone else has left a setting that blocks the roll, a voting exclusion or a shutdown record, or is draining a slot",
             NoWait,
             ClusterRules.NoLeftovers),
         new(
             PlacementRules.Name,
-            "a filter, a tier preference or `total_shards_per_node` would leave a shard copy unassigned after a restart",
+            "an index's `allocation.enable`, a filter, a tier preference or `total_shards_per_node` "
+                + "would leave a shard copy unassigned after a restart",
             NoWait,
             (view, _) => view.CannotReturn),
         GracefulStop,

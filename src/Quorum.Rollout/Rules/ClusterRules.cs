@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Rollout.Observing;
 using static Quorum.Foundation.Words;
 using static Quorum.Rollout.Rules.RuleAdvice;
@@ -7,6 +8,8 @@ namespace Quorum.Rollout.Rules;
 /// <summary>The state of the cluster as a whole.</summary>
 internal static class ClusterRules
 {
+    public const string NoLeftoversName = "no-leftovers";
+
     /// <summary>A node that formed a second cluster answers healthily for data that is not there.</summary>
     public static Obstacle? SameCluster(RollView view, SlotSet set)
     {
@@ -66,20 +69,14 @@ internal static class ClusterRules
     public static Obstacle? NoLeftovers(RollView view, SlotSet set)
     {
         var cluster = view.Cluster;
-        if (cluster.Allocation != AllocationEnable.All && !view.AllocationIsOurs)
-        {
-            return new(
-                $"cluster.routing.allocation.enable is {Setting(cluster.Allocation)}, and Quorum did not set it",
-                "if nobody needs the setting, reset it: PUT /_cluster/settings "
-                    + """{"persistent":{"cluster.routing.allocation.enable":null},"""
-                    + "\"transient\":{\"cluster.routing.allocation.enable\":null}}");
-        }
+        if ((Disabled(view) ?? HiddenRestriction(view)) is { } setting) return setting;
+
         if (BeingEmptied(view) is { IsEmpty: false } emptied)
         {
             return new(
                 $"the filter {cluster.Filter} is draining {view.Goal.Names(emptied)}, "
                     + "so the shards that are still there would be unable to return after a restart",
-                $"wait until the drain has finished, or set the filter to null with PUT /_cluster/settings; {OrSkip("no-leftovers")}");
+                $"wait until the drain has finished, or set the filter to null with PUT /_cluster/settings; {OrSkip(NoLeftoversName)}");
         }
         if (!cluster.VotingExclusions.IsEmpty)
         {
@@ -98,6 +95,18 @@ internal static class ClusterRules
         return null;
     }
 
+    /// <summary>A value from a node's file never gets here, because <see cref="Cases.FileOverrides"/> overrides it first.</summary>
+    public static Obstacle? Disabled(RollView view)
+    {
+        var blocking = view.Leftovers.FindAll(each => each is { BlocksRolls: true, Setting.Source: not SettingSource.File });
+        var inEffect = blocking.Find(each => each.Setting == view.Cluster.Settings.Find(each.Setting.Name));
+        if (inEffect is null) return null;
+
+        return new(
+            $"{inEffect.Setting.Name} is {inEffect.Setting.Value.ToLowerInvariant()}, so {inEffect.Effect}. Quorum did not set it",
+            $"if nobody needs the setting, reset it: {string.Join(", then ", blocking.Select(each => each.ResetRequest))}");
+    }
+
     /// <summary>Every node is there and nothing has moved for a while: what is missing does not come by waiting.</summary>
     private static bool WaitsForTheWayBack(RollView view) =>
         (view.Record.Direction == RollDirection.Back || view.Policy.TakesBack)
@@ -111,11 +120,22 @@ internal static class ClusterRules
             .Where(slot => !filter.Admits(cluster.Nodes[slot]!) && cluster.Shards.Any(shard => shard.Placed.Contains(slot)))
         : SlotSet.Empty;
 
-    private static string Setting(AllocationEnable value) => value switch
+    /// <summary>
+    /// The roll's <c>primaries</c> is persistent, and has no effect under a transient value. A roll between major versions needs it from
+    /// the second restart on, when it could no longer turn back.
+    /// </summary>
+    private static Obstacle? HiddenRestriction(RollView view)
     {
-        AllocationEnable.NewPrimaries => "new_primaries",
-        _ => value.ToString().ToLowerInvariant(),
-    };
+        if (view.Cluster.Settings.Find(DisablingSettings.Enable) is not { Source: SettingSource.Transient } transient) return null;
+        if (view.UsesRecords && view.Outdated.All(KeepsItsMajor)) return null;
+
+        return new(
+            $"{transient} would override the value with which this roll keeps shard copies in place",
+            $"reset it: {transient.ResetRequest("all")}, then {Advice.Rerun}");
+
+        bool KeepsItsMajor(int slot) =>
+            view.Goal.Slots[slot].Version is not { IsKnown: true } wanted || wanted.Major == view.RunningVersion(slot).Major;
+    }
 
     private static string SeeWhy(ShardView shard, bool primary) => $"see why: {ExplainAllocation(shard, primary)}; then run again";
 

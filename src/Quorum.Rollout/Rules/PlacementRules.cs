@@ -18,8 +18,9 @@ internal static class PlacementRules
 {
     public const string Name = "copies-return";
 
+    public const string IndexShardLimit = "index." + Prefix + "total_shards_per_node", IndexEnable = "index." + Prefix + "enable";
+
     private const string Prefix = "routing.allocation.";
-    private const string ShardLimitSetting = Prefix + "total_shards_per_node";
     private const string ShrinkPin = Prefix + "require._id";
     private const string TierPreference = "index." + Prefix + "include._tier_preference";
 
@@ -72,7 +73,7 @@ internal static class PlacementRules
             List<ShardView> shards = [.. index];
             var first = shards[0];
             var tier = TierSlots(view, first);
-            var allowedSlots = tier.Where(slot => Admits(view, first, slot));
+            var allowedSlots = IsSwitchedOff(first) ? SlotSet.Empty : tier.Where(slot => Admits(view, first, slot));
             var overShardLimit = first.MostPerNode is { } max ? allowedSlots.Where(slot => CopiesOn(shards, slot) > max) : SlotSet.Empty;
             if (!isRelevant(shards, (view.Goal.All - allowedSlots) | overShardLimit)) continue;
 
@@ -88,12 +89,18 @@ internal static class PlacementRules
 
     // A primary without replicas always returns to the node that has its data, regardless of allocation settings.
     private static bool HasAllocationConstraints(ShardView shard) =>
-        !shard.LacksReplica && (shard.Filter is not null || shard.MostPerNode is not null || !shard.Tiers.IsEmpty);
+        !shard.LacksReplica && (shard.Filter is not null || shard.MostPerNode is not null || !shard.Tiers.IsEmpty || IsSwitchedOff(shard));
+
+    private static bool IsSwitchedOff(ShardView shard) =>
+        shard.Enable is "none" or "new_primaries" || shard is { Enable: "primaries", Copies.Length: > 1 };
 
     private static ConstrainedIndex? FindTooFewNodes(RollView view, List<ShardView> shards, SlotSet tier, SlotSet allowedSlots)
     {
         var first = shards[0];
         var copies = first.Copies.Length;
+
+        if (IsSwitchedOff(first))
+            return new(first.Index, $"{IndexEnable} is {first.Enable}", BuildResetRequest(first.Index, [IndexEnable]));
 
         // Report nothing if the index has more replicas than all data nodes could hold. This check only looks for allocation settings that
         // leave replicas unassigned.
@@ -112,8 +119,8 @@ internal static class PlacementRules
             .Sum(zone => Math.Min((long)max * zone.Count, shards.Count * MaxCopiesInZone(view, zone, copies)));
         if (capacity >= totalCopies) return null;
 
-        var reason = $"index.{ShardLimitSetting}={max} leaves room for only {capacity} of {totalCopies} copies";
-        return new(first.Index, reason, BuildResetRequest(first.Index, [$"index.{ShardLimitSetting}"]));
+        var reason = $"{IndexShardLimit}={max} leaves room for only {capacity} of {totalCopies} copies";
+        return new(first.Index, reason, BuildResetRequest(first.Index, [IndexShardLimit]));
 
         ConstrainedIndex DescribeConstraint(string setting, SlotSet allowed, IEnumerable<string> names) => new(
             first.Index,
@@ -137,8 +144,8 @@ internal static class PlacementRules
 
             return new(
                 shard.Index,
-                $"cluster.{ShardLimitSetting}={max} leaves room for only {capacity} of {tierCopies} copies",
-                $$$"""PUT /_cluster/settings {"persistent":{"cluster.{{{ShardLimitSetting}}}":null}}""");
+                $"{DisablingSettings.ShardLimit}={max} leaves room for only {capacity} of {tierCopies} copies",
+                view.Cluster.Settings.Find(DisablingSettings.ShardLimit)!.ResetRequest("-1"));
         }
 
         return null;
@@ -177,7 +184,7 @@ internal static class PlacementRules
     private static int MaxCopiesInZone(RollView view, SlotSet zone, int copies) =>
         Math.Min(zone.Count, (int)Math.Ceiling((double)copies / view.Goal.Zones.Length));
 
-    private static string BuildResetRequest(string index, IEnumerable<string> settings)
+    public static string BuildResetRequest(string index, IEnumerable<string> settings)
     {
         var body = new JsonObject(settings.Select(name => KeyValuePair.Create<string, JsonNode?>(name, null)));
         return $"PUT /{index}/_settings {body.ToJsonString()}";

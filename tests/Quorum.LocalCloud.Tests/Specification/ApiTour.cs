@@ -270,7 +270,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.WhyUnassignedAsync(unassigned, default));
         await Call(() => Client.DiagnosePrimaryAsync("crowded", 0, default));
         await Call(() => Client.IsReplicaThrottledAsync("crowded", 0, default));
-        await Call(() => Client.NodesThrottlingReplicaAsync("crowded", 0, default));
+        await Call(() => Client.NodeDecisionsAsync("crowded", 0, primary: false, default));
         await Call(() => Client.CanAllocateReplicaAsync("crowded", 0, default));
         await Call(() => Client.ShardsOfAsync(["crowded"], default));
         await Call(() => Client.RoughCountsAsync(default));

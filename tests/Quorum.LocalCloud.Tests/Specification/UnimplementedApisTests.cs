@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Tests.Elasticsearch;
 
@@ -22,6 +23,7 @@ public sealed partial class UnimplementedApisTests
         foreach (var (method, path, parameters) in validator.Apis())
         {
             var request = new DefaultHttpContext { Request = { Method = method, Path = Placeholder().Replace(path, "x") } }.Request;
+            request.HttpContext.Features.Get<IHttpRequestFeature>()!.RawTarget = request.Path.Value!;
             var call = new RestCall(null!, request, "", default);
             var route = cluster.Runtime.Routes.FirstOrDefault(each => each.Takes(call));
             if (route is null || UnimplementedApis.IsUnimplementedApi(call, route)) continue;

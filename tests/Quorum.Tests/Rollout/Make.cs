@@ -139,4 +139,9 @@ internal static class Make
         {
             Slots = ecs.Slots.SetItem(slot, change(ecs.Slots[slot])),
         };
+
+    public static SettingLayers Persistent(string name, string? value) =>
+        value is null ? SettingLayers.Empty : new() { Persistent = new Dictionary<string, string> { [name] = value } };
+
+    public static SettingLayers Allocation(string? value) => Persistent(DisablingSettings.Enable, value);
 }

@@ -2,6 +2,7 @@ using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Tests.Rollout;
 
@@ -158,10 +159,11 @@ internal sealed class ObedientCluster : IEcsPort, IElasticsearchPort, IRollStore
         return default;
     }
 
-    public ValueTask SetAllocationPrimariesAsync(bool primaries, CancellationToken cancellation)
+    public ValueTask PutSettingsAsync(IReadOnlyDictionary<string, string?> values, CancellationToken cancellation)
     {
-        Tell(primaries ? "allocate primaries" : "allocate all");
-        Change(cluster => cluster with { Allocation = primaries ? AllocationEnable.Primaries : AllocationEnable.All });
+        var allocation = values[DisablingSettings.Enable];
+        Tell($"allocate {allocation ?? "all"}");
+        Change(cluster => cluster with { Settings = Make.Allocation(allocation) });
         return default;
     }
 

@@ -246,7 +246,8 @@ public sealed class PlacementRuleTests
 
     private static Decision Decide(ShardView[] shards, int? maxPerNode = null)
     {
-        var observed = Make.Calm(Goal, cluster: stable => stable with { Shards = [.. shards], MostPerNode = maxPerNode });
+        var limit = Make.Persistent(DisablingSettings.ShardLimit, $"{maxPerNode ?? -1}");
+        var observed = Make.Calm(Goal, cluster: stable => stable with { Shards = [.. shards], Settings = limit });
         return Decider.Decide(observed, Goal, Policy.Default);
     }
 

@@ -1,6 +1,7 @@
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Tests.Rollout;
 
@@ -41,7 +42,7 @@ public sealed class ReshapePlanTests
         ["one copy for each node"] = (WithShardLimit(1), "total_shards_per_node=1 leaves room for only 3 of 4 copies"),
         ["two copies for each node"] = (WithShardLimit(2), null),
         ["the cluster limits the copies of a node"] = (
-            WithShardLimit(null).With(observed => observed with { MostPerNode = 1 }),
+            WithShardLimit(null).With(observed => observed with { Settings = Make.Persistent(DisablingSettings.ShardLimit, "1") }),
             "has 4 shard copies, but cluster.routing.allocation.total_shards"),
         ["an index loses its tier"] = (
             new ReshapeFixture("*1:mh *2:w>").Shard("a2 b2", 3, SlotRoles.Warm),

@@ -373,7 +373,7 @@ public sealed class RollDriverTests
     {
         var cluster = new ObedientCluster(One);
         cluster.Record = cluster.Seen.Record.Open(SlotSet.Of(B1)) with { AllocationSet = true };
-        cluster.Change(seen => seen with { Health = HealthStatus.Yellow, Allocation = AllocationEnable.Primaries });
+        cluster.Change(seen => seen with { Health = HealthStatus.Yellow, Settings = Make.Allocation("primaries") });
         cluster.Before = call => At("start", c => c.Change(seen => seen with { Health = HealthStatus.Green }))(cluster, call);
 
         var result = cluster.Roll(Calm with { TakesBack = true, Suppression = SuppressionMode.AllocationSetting });

@@ -148,7 +148,7 @@ public sealed class RuleTests
         ("pending-tasks", A2, c => c with { PendingTasks = 20 }, ""),
 
         ("no-leftovers", A2, c => c, ""),
-        ("no-leftovers", A2, c => c with { Allocation = AllocationEnable.NewPrimaries }, "new_primaries"),
+        ("no-leftovers", A2, c => c with { Settings = Make.Allocation("new_primaries") }, "new_primaries"),
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.exclude._name=es-a2"] }, "exclude._name"),
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.exclude._name=old-*"] }, ""),
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.exclude._name=es-a2"], Shards = [] }, ""),
@@ -394,13 +394,14 @@ public sealed class RuleTests
 
     /// <summary>What this roll set itself is no obstacle; the record says that it did.</summary>
     [Theory]
-    [InlineData(AllocationEnable.Primaries, true, true)]
-    [InlineData(AllocationEnable.Primaries, false, false)]
-    [InlineData(AllocationEnable.None, true, false)]
-    internal void Leftovers_AllocationSetting_PassesOnlyAsOurs(AllocationEnable setting, bool isNoted, bool passes) =>
+    [InlineData("primaries", true, true)]
+    [InlineData("primaries", false, false)]
+    [InlineData("none", true, false)]
+    public void Leftovers_AllocationSetting_PassesOnlyAsOurs(string setting, bool isNoted, bool passes) =>
         Assert.Equal(
             passes ? "" : "no-leftovers",
-            Ask("no-leftovers", A2, c => c with { Allocation = setting }, record: r => r with { AllocationSet = isNoted }).Name);
+            Ask("no-leftovers", A2, c => c with { Settings = Make.Allocation(setting) }, record: r => r with { AllocationSet = isNoted })
+                .Name);
 
     /// <summary>Accepted by name, an image is built and pushed. What Elasticsearch itself refuses still gets no data path.</summary>
     [Theory]

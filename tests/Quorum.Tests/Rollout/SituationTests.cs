@@ -357,7 +357,7 @@ public sealed class SituationTests
         ["slots to do, begun weeks ago"] = (Next, StartedBefore(15 * 24 * 60), "Halt roll-budget"),
         ["next is blocked, no action for hours"] = (Next, Snapshot + NoAction, "Halt no-snapshot-running es-a2, es-b2, es-c2"),
         ["slots to do, no action for hours"] = (Next, NoAction, "OpenSet es-a2"),
-        ["slots to do, somebody restricts allocation"] = (Next, Cluster(c => c with { Allocation = AllocationEnable.Primaries }),
+        ["slots to do, somebody restricts allocation"] = (Next, Cluster(c => c with { Settings = Make.Allocation("primaries") }),
             "Halt no-leftovers es-a2, es-b2, es-c2"),
         ["slots to do, another cluster answers [same-cluster skipped]"] = (Next, Cluster(c => c with { ClusterUuid = "other" }),
             "Halt same-cluster es-a2, es-b2, es-c2"),
@@ -593,7 +593,7 @@ public sealed class SituationTests
     private static Change MarkedA1 => Cluster(c => c with { ShutdownRecords = [new ShutdownRecord("n0", A1, "RESTART", "quorum:x")] });
 
     private static Change Held =>
-        Cluster(c => c with { Allocation = AllocationEnable.Primaries }) + Record(r => r with { AllocationSet = true });
+        Cluster(c => c with { Settings = Make.Allocation("primaries") }) + Record(r => r with { AllocationSet = true });
 
     private static Change Snapshot => Cluster(c => c with { SnapshotsInFlight = 1 });
 

@@ -11,6 +11,7 @@ using Quorum.Scenarios.Features.Declarations;
 using Quorum.Scenarios.Features.Logins;
 using Quorum.Scenarios.Features.Snapshots;
 using Quorum.Scenarios.Features.Verification;
+using Quorum.Scenarios.Leftovers;
 using Quorum.Scenarios.Operations.Restore;
 using Quorum.Scenarios.Operations.Roll;
 using Quorum.Scenarios.Pipeline;
@@ -47,6 +48,7 @@ internal static class AllEndToEndTests
         .. OnCluster(ShapeWithNodes(3), CertificateEndToEnd.All),
         .. OnCluster(ShapeWithNodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
         .. OnCluster(ShapeWithNodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), TeamSettingsTests.EndToEndCases),
+        .. OnCluster(ShapeWithNodes(3), LeftoverSettingTests.EndToEndCases),
         .. OnCluster(ShapeWithNodes(3).With(("InfraOptions", BackedUpCluster.Options)), LostRegionTests.EndToEndCases),
         // The .NET client that is available to us supports only Elasticsearch 9.x.
         .. OnCluster(ShapeWithNodes(3, Lab.NextMajor), RotationEndToEnd.All),

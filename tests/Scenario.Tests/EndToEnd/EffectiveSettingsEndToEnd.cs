@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 using Quorum.Scenarios.Busy;
 
 namespace Quorum.Scenarios.EndToEnd;
@@ -36,7 +37,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
             $"{ByteWatermarks}=1T", $"{ByteWatermarks}=10 GB ", $"{ByteWatermarks}=10240m",
             $"{LowSetting}.max_headroom=200GB", $"{LowSetting}.max_headroom=1t", "enable=all");
         await CompareAsync(
-            "enable", "es-b1", async () => (await ReadAsync()).Allocation != AllocationEnable.All,
+            "enable", "es-b1", async () => DisablingSettings.Find((await ReadAsync()).Settings, dataNodes: []).Any(IsEnable),
             "enable=NONE", "enable=Primaries", "enable=NEW_PRIMARIES", "enable=none;!enable=ALL");
         await CompareAsync(
             "shards_limit", "es-a1", async () => (await ReadAsync()).MostPerNode == 1,
@@ -85,7 +86,8 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         await PutAsync($"{ConcurrentRecoveries}=0", resets: false);
         const string twoSlots = """{"routing.allocation.require._name":null,"routing.allocation.include._name":"es-a1,es-b1"}""";
         await lab.SendAsync("PUT", "/asked/_settings", twoSlots);
-        var throttled = await (await lab.ClientAsync()).NodesThrottlingReplicaAsync("asked", shard: 0, lab.Cancellation);
+        var decisions = await (await lab.ClientAsync()).NodeDecisionsAsync("asked", shard: 0, primary: false, lab.Cancellation);
+        var throttled = decisions.Where(node => node.IsThrottled).Select(node => node.Node).ToList();
         if (throttled is not ["es-b1"]) _differences.Add($"the replica is throttled on [{string.Join(", ", throttled)}]");
         await PutAsync($"{ConcurrentRecoveries}=0", resets: true);
     }
@@ -130,4 +132,6 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 
     private Task<ClusterSnapshot> ReadAsync() => lab.OnClusterAsync(async cluster =>
         await new ClusterReader(await lab.ClientAsync(), cluster.PresentGoal, new(), new(), lab.Clock.Now).ReadAsync(lab.Cancellation));
+
+    private static bool IsEnable(DisablingSetting found) => found.Setting.Name == DisablingSettings.Enable;
 }

@@ -51,6 +51,11 @@ internal sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnl
     internal bool MayRunAs(string user) =>
         Rights.SelectMany(role => role.RunAs).Any(pattern => NamePattern.Of(pattern).Matches(user)) && (LimitedBy?.MayRunAs(user) ?? true);
 
+    /// <summary>Other privileges, such as <c>monitor</c>, cover a failure index only when a request names the index itself.</summary>
+    internal bool MaySelectFailures(string index) =>
+        PrivilegesOn(index).Intersect(["all", "manage", "manage_data_stream_lifecycle", "read_failure_store", "manage_failure_store"]).Any()
+        && (LimitedBy?.MaySelectFailures(index) ?? true);
+
     internal bool MayAddFields(string index) => May(Privileges.AddFields, index);
 
     /// <summary>

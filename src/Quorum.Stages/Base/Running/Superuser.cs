@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Base.Running;
 
@@ -11,7 +12,7 @@ internal static class Superuser
     public static Advice Curl(string method, string path) =>
         Advice.To("Curl", path).With("--curl-method", method).With("--curl-as", "elastic");
 
-    /// <summary>Returns the command that resets a cluster setting to its default, whether it is persistent or transient.</summary>
-    public static Advice ResetSetting(string setting) => Curl("PUT", "/_cluster/settings")
-        .With("--curl-body", $$$"""{"persistent":{"{{{setting}}}":null},"transient":{"{{{setting}}}":null}}""");
+    /// <summary>Returns the command that ends the effect of a cluster setting's value, wherever it was set.</summary>
+    public static Advice ResetSetting(SettingValue setting, string normalValue) =>
+        Curl("PUT", "/_cluster/settings").With("--curl-body", setting.ResetBody(normalValue));
 }

@@ -4,6 +4,8 @@ using Quorum.Base.Input.Values;
 using Quorum.Features.Declarations.Checks;
 using Quorum.Features.Images.Config;
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Features.Declarations;
 
@@ -27,8 +29,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
             + $"{AllocationSetting}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
             + $"{AppliedRecord.Prefix}*",
             new("is managed by Quorum during rolls", "delete it")),
-        ($"cluster.blocks.* {AllocationSetting}.disk.threshold_enabled",
-            new("is for emergencies only, and cannot be declared", "delete it")),
+        ("cluster.blocks.*", new("is for emergencies only, and cannot be declared", "delete it")),
         ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
             new("is a secret", $"keep it in SSM as a secure setting: {Advice.Docs("secrets")}")),
         ("index.*", new("is an index setting", "move it to an index template")),
@@ -64,14 +65,17 @@ internal sealed class SettingReview(SourceFile file, Version version)
     /// <summary>Returns a problem if Quorum does not allow the setting in any Elasticsearch version.</summary>
     private static Problem? CheckForbidden(string name, JsonNode? value)
     {
-        if (name == $"{AllocationSetting}.disk.threshold_enabled" && $"{value}" == "true") return null;
-
         foreach (var (patterns, problem) in ForbiddenSettings)
         {
             if (IsOneOf(patterns, name)) return problem;
         }
 
         if (value is null) return new("has no value", "delete it to get the default back");
+
+        var alone = new SettingLayers { Persistent = new Dictionary<string, string> { [name] = $"{value}" } };
+        if (DisablingSettings.Find(alone, dataNodes: []).FirstOrDefault() is { } disabling)
+            return new($"cannot be {value}, because then {disabling.Effect}", "delete it");
+
         if (!DefinitionReview.IsSsmReference(value)) return null;
 
         return new(DefinitionReview.SecretReferenceProblem, $"keep it as a secure setting: {Advice.Docs("secrets")}");

@@ -75,6 +75,8 @@ internal sealed partial record ImageSource(
             config.SettingsSource, config.Settings, dockerfile.Environment, StepReview.SettingOf);
         foreach (var setting in effectiveSettings.Where(each => each.File == BuildContext.DockerfileName)) review.CheckVariable(setting);
 
+        var attributes = new PlannedAttributes(AttributesIn(config.Settings), IsComplete: isStock);
+        review.CheckDisabling(effectiveSettings, attributes);
         SecretSettings.CheckVariables(config.Settings, effectiveSettings, findings);
         LoginSettings.Check(effectiveSettings, version.Major, settings.Infra.AnonymousRoles, findings);
         findings.ThrowIfErrors();
@@ -83,7 +85,7 @@ internal sealed partial record ImageSource(
         var notChecked = config.Settings.Select(setting => setting.Name).Where(known.MatchesOnlyModulePattern);
         return new(context, findings.Warnings, [.. notChecked])
         {
-            Attributes = new(AttributesIn(config.Settings), IsComplete: isStock),
+            Attributes = attributes,
             HeapMiB = config.HeapMiB,
             ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
             IsConfigFileListComplete = isStock && !dockerfile.Instructions.Exists(MayAddExternalFiles),

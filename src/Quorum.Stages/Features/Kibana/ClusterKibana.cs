@@ -11,13 +11,13 @@ using Quorum.Infra.Kibana;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Features.Kibana;
 
 /// <summary>Deploys and checks a cluster's Kibana after the Elasticsearch nodes are updated. It never changes the nodes.</summary>
 internal sealed class ClusterKibana(StageContext context, ProvisionedCluster cluster)
 {
-    private const string AllocationSetting = "cluster.routing.allocation.enable";
 
     public KibanaService Service { get; } = new(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
 
@@ -248,11 +248,11 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
                 $"to see the nodes, run {Advice.Status}; to finish the roll, run {Advice.Deploy}");
 
         var settings = await client.EffectiveSettingsAsync(cancellation);
-        if (settings.Allocation != AllocationEnable.All)
+        if (settings.Find(DisablingSettings.Enable) is { } allocation && allocation.Value.ToLowerInvariant() != "all")
             throw new StageException(
                 $"Kibana {version} was not started: its saved object migration would never finish, "
-                    + $"because {AllocationSetting} is {settings.Effective(AllocationSetting)}.",
-                $"unless somebody still needs the setting, reset it: {Superuser.ResetSetting(AllocationSetting)}, then run {Advice.Rerun}");
+                    + $"because {allocation.Name} is {allocation.Value}.",
+                $"unless somebody still needs the setting, reset it: {Superuser.ResetSetting(allocation, "all")}, then run {Advice.Rerun}");
     }
 
     private async Task<KibanaSecrets> SecretsAsync(CancellationToken cancellation)

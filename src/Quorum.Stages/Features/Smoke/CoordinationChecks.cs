@@ -3,6 +3,7 @@ using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
 using static Quorum.Base.Running.Finding;
 
 namespace Quorum.Features.Smoke;
@@ -10,8 +11,6 @@ namespace Quorum.Features.Smoke;
 /// <summary>Smoke checks for the elected master, the voting configuration, and temporary settings left by an interrupted run.</summary>
 internal static class CoordinationChecks
 {
-    private const string AllocationEnable = "cluster.routing.allocation.enable";
-
     private static string DeployToClearAdvice => $"An interrupted run left this behind. To clear it, run {Advice.Deploy}";
 
     /// <summary>A task that waits longer than this in the master's queue fails the check.</summary>
@@ -43,8 +42,12 @@ internal static class CoordinationChecks
                 PassMessage("no records", records.Select(record => DescribeShutdown(record, seen)))))),
         new("no-leftover-settings",
             $"An interrupted run probably left this setting behind. To clear it, run {Advice.Deploy}; "
-                + $"if the setting remains, somebody else set it, so reset it to null with PUT /_cluster/settings",
-            (seen, _) => seen.Settings.Judge(LeftoverSettings)),
+                + $"if the setting remains, somebody else set it, and {Advice.Status} prints the request that resets it",
+            (seen, expected) => seen.Settings.Judge(settings => LeftoverSettings(settings, seen.FindDisablingSettings(expected))))
+        {
+            BetterRemedy = (seen, expected) => seen.FindDisablingSettings(expected).Find(each => each.Setting != Rollout.RollRecord.Restriction)
+                is { } theirs ? $"Unless somebody still needs the setting, reset it: {theirs.ResetRequest}" : null,
+        },
         new("no-initial-master-nodes",
             "With cluster.initial_master_nodes set, a node that loses its volume may form a second cluster. "
                 + $"To restart the node without this setting, run {Advice.RollService}",
@@ -62,16 +65,14 @@ internal static class CoordinationChecks
     ];
 
     /// <summary>
-    /// Finds the allocation settings that Quorum has left behind: <c>allocation.enable: primaries</c> from a roll, and nodes that Quorum
-    /// excluded in order to drain them. Other routing settings belong to the team, and do not fail the check.
+    /// Reports the settings that disable the cluster, and the nodes that Quorum excluded in order to drain them. Other routing settings
+    /// belong to the team, and do not fail the check.
     /// </summary>
-    private static Finding LeftoverSettings(ClusterSettings settings)
+    private static Finding LeftoverSettings(ClusterSettings settings, List<DisablingSetting> disabling)
     {
         const string exclude = ElasticsearchClient.ExcludedNames;
         var drained = string.Join(',', RemovalMarks.OwnNames((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
-        List<string> leftovers = [];
-        if (settings.Persistent.GetValueOrDefault(AllocationEnable) == "primaries")
-            leftovers.Add($"persistent {AllocationEnable} = primaries");
+        var leftovers = disabling.ConvertAll(each => $"{each}");
         if (drained.Length > 0) leftovers.Add($"{exclude} = {drained}");
         var routing = settings.Persistent.Keys.Union(settings.Transient.Keys)
             .Where(name => name.StartsWith("cluster.routing.", StringComparison.Ordinal));

@@ -5,6 +5,7 @@ using Quorum.Base.Running;
 using Quorum.Features.Snapshots;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
+using Quorum.Rollout.Rules;
 using ClusterResponses = Quorum.Rollout.Observing.ClusterResponses;
 
 namespace Quorum.Features.Smoke;
@@ -69,6 +70,9 @@ internal sealed record SmokeObservation
     /// </summary>
     public IReadOnlyDictionary<string, string> Zones =>
         (Nodes.Value ?? []).DistinctBy(node => node.Name).ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
+
+    public List<DisablingSetting> FindDisablingSettings(SmokeExpectation expected) =>
+        Settings.Value?.FindDisabling(expected.Slots.Count) ?? [];
 
     /// <summary>
     /// Queries the cluster for the data that the smoke test checks. If the responses contradict each other, for example about the cluster

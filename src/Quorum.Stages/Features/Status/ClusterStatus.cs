@@ -77,6 +77,12 @@ internal sealed record ClusterStatus(
     [JsonInclude]
     internal IReadOnlyList<string> IlmWarnings => [.. IlmProblems.Select(problem => problem.What)];
 
+    /// <summary>The manual changes to the slots' services. Only <c>Status</c> reads them.</summary>
+    internal IReadOnlyList<Problem> ServiceEdits { get; init; } = [];
+
+    [JsonInclude]
+    internal IReadOnlyList<string> ManualChanges => [.. ServiceEdits.Select(edit => edit.What)];
+
     /// <summary>The slots on Spot instances. Only <c>Status</c> reads them.</summary>
     [JsonInclude]
     internal IReadOnlyList<string> OnSpot { get; init; } = [];

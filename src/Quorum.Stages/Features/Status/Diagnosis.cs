@@ -34,6 +34,7 @@ internal static class Diagnosis
         LostData.UnfinishedRepair,
         LostData.ShardsLost,
         ShardProblems.DiskFull,
+        ShardProblems.Disabled,
         ShardProblems.ConstrainedAllocation,
         ChangeProblems.Unfinished,
         ShardProblems.NotGreen,

@@ -20,7 +20,8 @@ internal static class ProblemList
     /// The problems that Status reports even while nodes are missing. Most other problems are hidden then, because they may only be side
     /// effects of the missing nodes.
     /// </summary>
-    private static readonly string[] IndependentProblems = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
+    private static readonly string[] IndependentProblems =
+        ["stopped", "no-service", "disk-full", "disabled", "unfinished", "rotating", "certificate"];
 
     /// <summary>
     /// The problems that explain why one slot's node is missing. If the cluster's list of nodes cannot be read, Status cannot tell which
@@ -101,7 +102,7 @@ internal static class ProblemList
         var name = problem.Name;
         var fixScope = UnfinishedWorkRules.ProblemsFixedBy(work);
         if (fixScope == FixableProblems.Everything) return true;
-        if (name is "rotating" or "former-ca" or "certificate" or "unfinished") return false;
+        if (name is "rotating" or "former-ca" or "certificate" or "unfinished" or "disabled") return false;
         if (fixScope == FixableProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
         if (fixScope == FixableProblems.LostData) return IsAboutLostData(name) && !RestoresOtherIndices(work, name, symptoms);
         if (fixScope == FixableProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")

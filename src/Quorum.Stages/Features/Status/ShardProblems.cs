@@ -47,6 +47,21 @@ internal static class ShardProblems
         return new("disk-full", what, why, growRemedy, "disk-full") { IsLasting = true };
     }
 
+    public static DiagnosedProblem? Disabled(Symptoms symptoms)
+    {
+        if (symptoms.Disabling is []) return null;
+
+        Remedy remedy = "unless somebody still needs it, reset it: ";
+        foreach (var each in symptoms.Disabling)
+            remedy = $"{remedy}{Superuser.ResetSetting(each.Setting, each.NormalValue).With("--confirm", symptoms.ClusterName)}, then ";
+
+        var why = string.Join("; ", symptoms.Disabling);
+        return new("disabled", "a setting keeps the cluster from working", why, $"{remedy}run {Advice.Status}", "stuck-roll")
+        {
+            IsLasting = symptoms.Disabling.Any(each => each.BlocksRolls),
+        };
+    }
+
     public static DiagnosedProblem? ConstrainedAllocation(Symptoms symptoms)
     {
         if (symptoms.Constrained is not { } constrained) return null;

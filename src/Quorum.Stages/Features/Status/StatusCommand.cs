@@ -145,6 +145,19 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             return status with { OnSpot = slots.ConvertAll(slot => slot.Name) };
         });
 
+    private static async Task<ClusterStatus> WithServiceEditsAsync(
+        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            return status with { ServiceEdits = await ServiceEdit.FindAsync(cluster, cancellation) };
+        }
+        catch (StageException failure)
+        {
+            return status with { Errors = [.. status.Errors, failure.Message] };
+        }
+    }
+
     private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.DeployedClusterAsync();
@@ -174,6 +187,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
                 status = await WithExpiriesAsync(status, cluster, run.Cancellation);
                 status = await WithMoveAndIlmProblemsAsync(status, cluster, run.Cancellation);
                 status = await WithSpotAsync(status, cluster, run.Cancellation);
+                status = await WithServiceEditsAsync(status, cluster, run.Cancellation);
                 return await LostParameterCheck.AddAsync(status, run.Context, run.Cancellation);
             }
             catch (NoInstanceException noInstance)

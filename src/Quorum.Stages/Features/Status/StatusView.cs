@@ -98,7 +98,7 @@ internal static class StatusView
             if (status.Problem is null) lines.AddRange(SpotSlots.NextStep.Select(FormatStep));
         }
 
-        foreach (var warning in status.IlmProblems)
+        foreach (var warning in status.IlmProblems.Concat(status.ServiceEdits))
         {
             lines.Add($"warning: {warning.What}");
             if (status.Problem is null) lines.AddRange(warning.Remedy.Select(FormatStep));

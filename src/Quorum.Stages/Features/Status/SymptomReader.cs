@@ -74,6 +74,8 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             WhyNodeListPartial = whyPartial,
             UnfinishedChanges = unfinished,
             Constrained = ecs.Unread is null ? await FindConstrainedIndexAsync(observation, record, cancellation) : null,
+            Disabling = observation.FindDisablingSettings(expected)
+                .FindAll(each => !(record is { AllocationSet: true } && each.Setting == RollRecord.Restriction)),
             Unassigned = await ReadUnassignedShardsAsync(observation.Shards.Value ?? [], cancellation),
             UnfinishedRepairs = await ReadUnfinishedRepairsAsync(uuid, observation, cancellation),
             ReadOnlyIndices = slots.Any(slot => slot.IsDiskFull) ? await ReadOnlyIndicesAsync(cancellation) : [],

@@ -51,6 +51,9 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     /// <summary>An index whose settings prevent shard copies from being allocated, or a roll from continuing.</summary>
     public ConstrainedIndex? Constrained { get; init; }
 
+    /// <summary>The settings that disable the cluster, except for one that a roll has set.</summary>
+    public IReadOnlyList<DisablingSetting> Disabling { get; init; } = [];
+
     /// <summary>The indices that a restore has started but not finished repairing.</summary>
     public IReadOnlyList<string> UnfinishedRepairs { get; init; } = [];
 

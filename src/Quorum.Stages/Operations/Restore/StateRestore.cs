@@ -13,6 +13,7 @@ using Quorum.Operations.Restore.Lifecycles;
 using Quorum.Operations.Restore.Steps;
 using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Operations.Restore;
 
@@ -24,7 +25,7 @@ internal sealed record StateRestoreImpact(IReadOnlyList<string> Lines, bool Need
 /// <summary>Restores the global state and the feature states, and keeps Quorum's logins working afterwards.</summary>
 internal sealed class StateRestore(RestoreSession session)
 {
-    private const string KibanaFeature = "kibana", AllocationSetting = "cluster.routing.allocation.enable";
+    private const string KibanaFeature = "kibana";
 
     private IProgress<StageProgress> Progress => session.Run.Progress;
 
@@ -137,10 +138,10 @@ internal sealed class StateRestore(RestoreSession session)
     {
         var needsShards = plan.Pending.Count > 0 || plan.Features.Any(name => name != RestoreRequest.GlobalState);
         var settings = await session.Client.EffectiveSettingsAsync(Cancellation);
-        if (needsShards && settings.Allocation == AllocationEnable.None)
+        if (needsShards && settings.Find(DisablingSettings.Enable) is { } allocation && allocation.Value.ToLowerInvariant() == "none")
             throw new StageException(
-                $"Nothing was changed: the cluster setting {AllocationSetting} is none, so no restored shard would start.",
-                $"unless somebody still needs the setting, reset it: {Superuser.ResetSetting(AllocationSetting)}, then run {Advice.Rerun}");
+                $"Nothing was changed: the cluster setting {allocation.Name} is none, so no restored shard would start.",
+                $"unless somebody still needs the setting, reset it: {Superuser.ResetSetting(allocation, "all")}, then run {Advice.Rerun}");
 
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
         if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.UsesRunCommand)

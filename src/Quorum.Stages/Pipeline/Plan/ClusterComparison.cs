@@ -55,7 +55,10 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var next = await NextDeployment.ReadAsync(context, tag, cancellation);
         var expiries = await PlannedExpiries.ReadAsync(context, roll.Cluster, cancellation);
         string[] warnings =
-            [.. new[] { roll.RollbackWarning }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings];
+        [
+            .. new[] { roll.RollbackWarning }.OfType<string>(), .. roll.ManualChanges,
+            .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings,
+        ];
 
         var resourceChanges = await DiffOfAsync(infra, guarded.StackPlanAsync());
         return new(infra, image, infra.Render(resourceChanges), checklist + roll.Text, declared.Text)

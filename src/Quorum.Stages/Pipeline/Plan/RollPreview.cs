@@ -60,6 +60,9 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
     /// </summary>
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
+    /// <summary>What people have changed by hand: disabling settings, and edits of the slots' services.</summary>
+    public IReadOnlyList<string> ManualChanges { get; private init; } = [];
+
     /// <summary>The safety rule that would halt the roll before any node is stopped.</summary>
     public Rollout.Finding? HaltReason { get; init; }
 
@@ -189,6 +192,8 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         var rolled = roll?.Steps
             .Where(step => step.TakesDown || step.What == PlannedAction.Repair)
             .SelectMany(step => step.Slots) ?? [];
+        var edits = await ServiceEdit.FindAsync(cluster, cancellation);
+        var edited = rolled.Intersect(edits.Where(edit => edit.IsUndoneByARestart).Select(edit => edit.Slot));
         var withNewRoles = steps.Where(step => step.Kind == ReshapeKind.ChangeRoles).SelectMany(step => step.Slots);
         var staying = StayingSlots(context, cluster.Infra, reshaped: []).Select(slot => slot.Name);
         List<SlotNote> restarts =
@@ -196,6 +201,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
             .. SlotNote.ForEachSlot(withNewRoles, SlotNote.NewRoles),
             .. SlotNote.ForEachSlot(slotsToResize.Select(slot => slot.Name), SlotNote.NewInstance),
             .. SlotNote.ForEachSlot(rolled, why),
+            .. SlotNote.ForEachSlot(edited, "to undo a manual change"),
             .. SlotNote.ForEachSlot(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];
 
@@ -205,6 +211,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         return new(text, hasSteps, cluster, refusal)
         {
             Restarts = restarts,
+            ManualChanges = [.. roll?.Leftovers ?? [], .. edits.Select(edit => $"{edit}")],
             Outline = [.. OrderAndTime(roll), .. changes.Select(change => $"step: {change}"), .. certificateLines],
             Notes = [oldInstancesNote, roll?.SkippedRules ?? ""],
             HaltReason = keepsShape ? roll?.Halt : null,

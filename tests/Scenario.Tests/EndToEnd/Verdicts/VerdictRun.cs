@@ -18,7 +18,8 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     private const int RoundsPerTemplateCheck = 5;
 
     /// <summary>The messages for settings that Quorum deliberately rejects, even if a node accepts them.</summary>
-    private static readonly string[] IntendedDifferences = ["is managed by Quorum during rolls", "is for emergencies", "is a secret"];
+    private static readonly string[] IntendedDifferences =
+        ["is managed by Quorum during rolls", "is for emergencies", "is a secret", ", because then "];
 
     private readonly RandomChoices _random = new(seed);
     private readonly Dictionary<string, (int Generated, int Refused)> _counts = [];

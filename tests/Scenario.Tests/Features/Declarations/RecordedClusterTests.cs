@@ -39,7 +39,8 @@ public sealed class RecordedClusterTests : LabScenario
 
         var observed = await new ClusterReader(client, goal, new(), new(), Lab.Clock.Now).ReadAsync(default);
 
-        Assert.Equal((null, 0, AllocationEnable.All), (observed.Unread, observed.ElectedMaster, observed.Allocation));
+        Assert.Equal((null, 0), (observed.Unread, observed.ElectedMaster));
+        Assert.Null(observed.Settings.Find("cluster.routing.allocation.enable"));
         Assert.Equal((int)health["active_shards"]!, observed.Shards.Sum(shard => shard.Started.Count));
         Assert.Equal((int)health["unassigned_shards"]!, observed.Shards.Sum(shard => shard.Unassigned));
         Assert.InRange(observed.Nodes[0]!.DiskUsed, 0, observed.Nodes[0]!.LowWatermark);

@@ -7,12 +7,14 @@ public sealed class FileHeapTests : IncidentScenario
 {
     private const string SmallType = "m6i.large", LargeType = "r6i.xlarge";
     private const int SmallHeap = 2048, LargeHeap = 14336, HalfOfTheSmallType = 4096, TaskOfTheSmallType = 7168;
+    private const int LargestForTheSmallType = 5376;
 
     private TaskHeaps Heaps => field ??= new(Lab);
 
     [Theory]
     [InlineData(LargeHeap)]
     [InlineData(TaskOfTheSmallType)]
+    [InlineData(LargestForTheSmallType + 1)]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Push_ThatRaisesTheTypeAndTheHeap_GivesTheHeapOnlyToTheNewInstances(int heap)
     {
@@ -25,9 +27,9 @@ public sealed class FileHeapTests : IncidentScenario
     [Fact]
     public async Task Heap_ThatOnlyJustFits_IsNotLimited()
     {
-        await DeploySizeAsync(SmallType, TaskOfTheSmallType - 1);
+        await DeploySizeAsync(SmallType, LargestForTheSmallType);
 
-        Assert.Equal([TaskOfTheSmallType - 1], await Heaps.RequireAllFitAsync());
+        Assert.Equal([LargestForTheSmallType], await Heaps.RequireAllFitAsync());
     }
 
     [Theory]

@@ -37,7 +37,8 @@ internal sealed class TaskHeaps(Lab lab)
                 var options = container.Environment.Find(variable => variable.Name == "ES_JAVA_OPTS")?.Value;
                 var heap = HeapIn(options) ?? _heapByImage[container.Image];
                 GuaranteeViolatedException.Require(
-                    heap is null || heap < container.Memory, $"{arn} has a heap of {heap} MiB in a task of {container.Memory} MiB");
+                    heap is null || heap * 4 <= container.Memory * 3,
+                    $"{arn} has a heap of {heap} MiB in a task of {container.Memory} MiB");
                 if (arn == service.TaskDefinition) presentHeaps.Add(heap);
             }
         }

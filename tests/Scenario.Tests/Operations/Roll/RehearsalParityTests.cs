@@ -118,7 +118,8 @@ public sealed class RehearsalParityTests : LabScenario
         double number => [$"{path}={number:0.000}{owner}"],
         DateTimeOffset time => [$"{path}={time.ToUnixTimeSeconds()}{owner}"],
         IEnumerable items and not string => items.Cast<object?>().SelectMany(item => Fields(item, path, owner + NameOf(item))),
-        ClusterSnapshot or NodeView or ShardView or CopyView or CopyFailure or Quorum.Rollout.Observing.ShutdownRecord => value.GetType()
+        ClusterSnapshot or SettingLayers or NodeView or ShardView or CopyView or CopyFailure
+            or Quorum.Rollout.Observing.ShutdownRecord => value.GetType()
             .GetProperties(AllProperties)
             .SelectMany(property => Fields(property.GetValue(value), $"{path}.{property.Name}", owner)),
         _ => [$"{path}={value}{owner}"],

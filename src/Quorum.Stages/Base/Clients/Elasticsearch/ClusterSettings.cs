@@ -2,6 +2,7 @@ using System.Globalization;
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Base.Clients.Elasticsearch;
 
@@ -17,13 +18,8 @@ internal sealed record ClusterSettings(
 {
     private const string AllocationPrefix = "cluster.routing.allocation.";
 
-    internal AllocationEnable Allocation => Effective(AllocationPrefix + "enable")?.ToUpperInvariant() switch
-    {
-        "PRIMARIES" => AllocationEnable.Primaries,
-        "NEW_PRIMARIES" => AllocationEnable.NewPrimaries,
-        "NONE" => AllocationEnable.None,
-        _ => AllocationEnable.All,
-    };
+    internal SettingLayers Layers =>
+        new() { Transient = Transient, Persistent = Persistent, File = Node?.Settings ?? SettingLayers.Empty.File };
 
     internal (int Incoming, int Outgoing) RecoveryLimits => (RecoveryLimit("incoming"), RecoveryLimit("outgoing"));
 
@@ -58,15 +54,18 @@ internal sealed record ClusterSettings(
     private IEnumerable<string> ApiSettingNames => Persistent.Keys.Union(Transient.Keys);
 
     /// <summary>What somebody set through the API: transient before persistent; null when nobody did.</summary>
-    public string? Given(string name) => Transient.GetValueOrDefault(name) ?? Persistent.GetValueOrDefault(name);
+    public string? Given(string name) => Layers.Find(name) is { Source: > SettingSource.File } given ? given.Value : null;
 
     /// <summary>The value in force. It is null when there is none, or when another node's value may be hiding the default.</summary>
-    public string? Effective(string name)
+    public string? Effective(string name) => Find(name)?.Value;
+
+    /// <summary>Returns the value of <see cref="Effective"/> with its source.</summary>
+    internal SettingValue? Find(string name)
     {
-        if (Explicit(name) is { } value) return value;
+        if (Layers.Find(name) is { } value) return value;
 
         var isSetOnOtherNode = Node is not null && Nodes.Any(node => node.Settings.ContainsKey(name));
-        return isSetOnOtherNode ? null : Defaults.GetValueOrDefault(name);
+        return !isSetOnOtherNode && Defaults.TryGetValue(name, out var reported) ? new(name, reported, SettingSource.Default) : null;
     }
 
     /// <summary>Returns the settings as one node applies them. The elected master's decide where shards go.</summary>
@@ -80,13 +79,23 @@ internal sealed record ClusterSettings(
     /// Returns the value that somebody has set anywhere. Use it for a setting whose default depends on another setting, because
     /// Elasticsearch can report such a default wrongly.
     /// </summary>
-    internal string? Explicit(string name) => Given(name) ?? Node?.Settings.GetValueOrDefault(name);
+    internal string? Explicit(string name) => Layers.Find(name)?.Value;
 
     /// <summary>While the node is not known, a reported default that is not the built-in one must be a node's own value.</summary>
     internal string? Explicit(string name, string builtIn)
     {
         var reported = Node is null ? Defaults.GetValueOrDefault(name) : null;
         return Explicit(name) ?? (builtIn.Equals(reported, StringComparison.OrdinalIgnoreCase) ? null : reported);
+    }
+
+    /// <param name="slots">The number of slots. While a node is missing, no filter or limit is judged against the rest.</param>
+    internal List<DisablingSetting> FindDisabling(int slots)
+    {
+        var dataNodes =
+            from node in Nodes
+            where node.HoldsData && Nodes.Count >= slots
+            select AllocationFilter.AttributesOf(new(node.Id, node.Name, node.Ip, default, default, 0) { Attributes = node.Attributes });
+        return DisablingSettings.InCluster(Layers, Nodes.Select(node => node.Settings), [.. dataNodes]);
     }
 
     private int RecoveryLimit(string direction)

@@ -44,6 +44,7 @@ internal static class RollRecordText
             Canary = record.CanaryDone,
             Nodes = BySlot(goal, record.Nodes),
             Held = BySlot(goal, record.Held),
+            Intended = BySlot(goal, record.Intended),
             Allocation = record.AllocationSet,
             Roles = record.ChangesRoles,
             Pace = Write(record.Pace),
@@ -97,6 +98,7 @@ internal static class RollRecordText
             CanaryDone = wire.Canary,
             Nodes = ReadBySlot(goal, wire.Nodes),
             Held = ReadBySlot(goal, wire.Held),
+            Intended = ReadBySlot(goal, wire.Intended),
             AllocationSet = wire.Allocation,
             ChangesRoles = wire.Roles,
             Pace = ReadPace(wire.Pace),
@@ -163,7 +165,8 @@ internal static class RollRecordText
         string Id = "", string Fingerprint = "", bool Back = false, string BackReason = "", DateTimeOffset Since = default,
         string Prefix = "", string Version = "", string Open = "", string? Replaced = null, int Sets = 0,
         DateTimeOffset? Canary = null, string? Nodes = null, bool Allocation = false, List<long>? Pace = null,
-        List<long>? LastPace = null, string End = "", string EndReason = "", bool Roles = false, string? Held = null)
+        List<long>? LastPace = null, string End = "", string EndReason = "", bool Roles = false, string? Held = null,
+        string? Intended = null)
     {
         public Dictionary<string, string> Previous { get; init; } = [];
 

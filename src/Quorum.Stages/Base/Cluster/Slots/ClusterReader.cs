@@ -41,7 +41,7 @@ internal sealed class ClusterReader(
         return unreadableSnapshot with
         {
             ShutdownRecords = RecordsOf(await ReadOptional("node shutdown", client.ShutdownsAsync(cancellation))),
-            Allocation = withAllocation ? (await client.SettingsAsync(cancellation)).Allocation : unreadableSnapshot.Allocation,
+            Settings = withAllocation ? (await client.SettingsAsync(cancellation)).Layers : unreadableSnapshot.Settings,
         };
     }
 
@@ -94,12 +94,11 @@ internal sealed class ClusterReader(
             AbsentVoters = absent,
             VotingExclusions = [.. voting.Exclusions],
             ShutdownRecords = RecordsOf(shutdowns),
-            Allocation = settings.Allocation,
+            Settings = settings.Layers,
             StuckSettings = [.. settings.ApiFilters],
             ConfiguredFilters = [.. settings.NodeConfigFilters],
             ExclusionsNeedRepair = settings.Exclusions.NeedRepair,
             RecoveryLimits = settings.RecoveryLimits,
-            MostPerNode = ShardTable.ParseLimit(settings.Effective($"cluster.{ShardTable.ShardLimitSetting}")),
             SnapshotsInFlight = (await snapshots).Count,
             Unsaved = UnsavedShardsOf(await snapshots),
             Backups = [.. (await snapshots).Where(each => each is { IsBackup: true, HasFailures: false }).Select(each => each.Name)],
@@ -131,6 +130,7 @@ internal sealed class ClusterReader(
                 (disk?.DiskUsedPercent ?? double.NaN) / 100, node.Started, low.ShareOn(disk))
             {
                 Attributes = node.Attributes,
+                Settings = node.Settings,
                 CopyRate = CopyRate.Of(node, settings),
             };
         }

@@ -19,8 +19,6 @@ internal sealed class ElasticsearchAdapter(
     IClock clock
 ) : IElasticsearchPort
 {
-    private const string AllocationEnableName = "cluster.routing.allocation.enable";
-
     private static readonly TimeSpan SnapshotStatusBackoff = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
@@ -121,10 +119,8 @@ internal sealed class ElasticsearchAdapter(
     public ValueTask DeleteShutdownRecordAsync(string nodeId, CancellationToken cancellation) =>
         CallAsync(client => client.DeleteShutdownAsync(nodeId, cancellation));
 
-    public ValueTask SetAllocationPrimariesAsync(bool primaries, CancellationToken cancellation) =>
-        CallAsync(client =>
-            client.PutSettingsAsync(
-                new Dictionary<string, string?> { [AllocationEnableName] = primaries ? "primaries" : null }, cancellation));
+    public ValueTask PutSettingsAsync(IReadOnlyDictionary<string, string?> values, CancellationToken cancellation) =>
+        CallAsync(client => client.PutSettingsAsync(values, cancellation));
 
     public ValueTask FlushAsync(CancellationToken cancellation) => CallAsync(client => client.FlushAsync(cancellation));
 
@@ -161,11 +157,11 @@ internal sealed class ElasticsearchAdapter(
         return running;
     }
 
-    async ValueTask<string[]> IElasticsearchPort.ThrottledOnAsync(string index, int shard, CancellationToken cancellation)
+    async ValueTask<NodeDecision[]> IElasticsearchPort.ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation)
     {
-        string[] names = [];
-        await CallAsync(async client => names = await client.NodesThrottlingReplicaAsync(index, shard, cancellation));
-        return names;
+        NodeDecision[] nodes = [];
+        await CallAsync(async client => nodes = await client.NodeDecisionsAsync(index, shard, primary, cancellation));
+        return nodes;
     }
 
     /// <summary>

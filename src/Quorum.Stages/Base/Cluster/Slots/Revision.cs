@@ -34,15 +34,17 @@ internal sealed class Revision(TaskDefinition definition)
     private IReadOnlyDictionary<string, long> AllSecretVersions => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;
 
     /// <summary>
-    /// Returns an upper limit for the heap that the container's image sets. Releases before 1.6.0 did not record the heap, but it must fit
-    /// the container unless the task definition overrides it.
+    /// Returns an upper limit for the heap that the container's image sets. Releases before 1.6.0 did not record the heap, so it is taken to
+    /// fit the container unless the task definition overrides it.
     /// </summary>
     public static int ImageHeapLimitOf(ContainerDefinition container)
     {
-        if (int.TryParse(container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.ImageHeapLabel), out var heap)) return heap;
+        // Earlier releases wrote 1 MiB less than the task's memory for a heap that they did not know.
+        var label = container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.ImageHeapLabel);
+        if (int.TryParse(label, out var heap) && heap != container.Memory - 1) return heap;
 
         var isOverridden = container.Environment?.Exists(variable => variable.Name == HeapVariable) == true;
-        return isOverridden ? int.MaxValue : container.Memory - 1 ?? 0;
+        return isOverridden ? int.MaxValue : TaskDefinitionSpec.LargestHeapMiB(container.Memory ?? 0);
     }
 
     public bool HasTheContentOf(Revision other) => TaskDefinitionContent.Of(definition) == TaskDefinitionContent.Of(other.Definition);
@@ -100,7 +102,7 @@ internal sealed class Revision(TaskDefinition definition)
         var max = InstanceTypes.Find(instanceType)?.MaxHeapMiB;
         var isTooLarge = Variable(HeapVariable) is { } options
             ? int.TryParse(options.Split("-Xmx")[^1].TrimEnd('m'), out var heap) && heap > max
-            : ImageHeapLimitOf(Container) >= TaskDefinitionSpec.MemoryMiB(instanceType);
+            : ImageHeapLimitOf(Container) > TaskDefinitionSpec.LargestHeapMiB(TaskDefinitionSpec.MemoryMiB(instanceType));
         return isTooLarge ? WithVariable(HeapVariable, $"-Xms{max}m -Xmx{max}m") : this;
     }
 

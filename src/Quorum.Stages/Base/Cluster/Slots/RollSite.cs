@@ -234,15 +234,18 @@ internal sealed class RollSite(
         "The slots' state could not be read from AWS", "ecs:Describe*, ecs:List*, ssm:GetParameter", async () =>
     {
         var ecs = await Ecs.ReadAsync(goal, cancellation);
-        var cluster = await Elasticsearch(connect).ReadAsync(goal, ecs, cancellation);
+        var elasticsearch = Elasticsearch(connect);
+        var cluster = await elasticsearch.ReadAsync(goal, ecs, cancellation);
         var now = clock.Now;
         var record = RollRecords.For(await Store.ReadRecordAsync(goal, cancellation), goal, ecs, cluster, now, 0);
-        return new Observation(
+        var observed = new Observation(
             now, ecs, cluster, record, await Store.ReadBootstrappedAsync(cancellation),
             new RollMemory { StartedAt = now, LastActionAt = now })
         {
             Instances = goal.Refreshes ? await Instances.ReadAsync(goal, cancellation) : null,
         };
+        var refusal = await new RefusalTracker(elasticsearch, RollPolicies.For(settings)).AskAsync(observed, goal, cancellation);
+        return observed with { Memory = observed.Memory with { Refusal = refusal } };
     });
 
     /// <summary>The endpoint that clients use; null without a load balancer.</summary>

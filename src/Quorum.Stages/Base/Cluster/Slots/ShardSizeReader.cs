@@ -16,6 +16,7 @@ internal sealed class ShardSizeReader(Shape shape)
 
     private Dictionary<(string, int), long> _sizes = [];
     private Dictionary<string, IndexSettings> _indices = [];
+    private HashSet<string> _knownIndices = [];
     private DateTimeOffset _readAt = DateTimeOffset.MinValue;
 
     public async Task<ClusterSnapshot> AddAsync(
@@ -27,11 +28,12 @@ internal sealed class ShardSizeReader(Shape shape)
         if (reshaped.IsEmpty) return cluster;
 
         var isStale = cluster.At - _readAt > CacheTime;
-        if (isStale || cluster.Shards.Any(shard => !_indices.ContainsKey(shard.Index)))
+        if (isStale || cluster.Shards.Any(shard => !_knownIndices.Contains(shard.Index)))
         {
             _sizes = await client.ShardSizesAsync(cancellation);
             var indices = await client.IndexSettingsAsync(cancellation);
             _indices = indices.ToDictionary(index => index.Name);
+            _knownIndices = [.. cluster.Shards.Select(shard => shard.Index)];
             _readAt = cluster.At;
         }
         return cluster with { Shards = [.. cluster.Shards.Select(WithSizeAndTiers)] };

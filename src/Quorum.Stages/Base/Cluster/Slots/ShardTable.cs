@@ -5,15 +5,13 @@ using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Base.Cluster.Slots;
 
 /// <summary>Builds the shard table: every copy of every shard, with its node and whether it is in sync.</summary>
 internal sealed class ShardTable
 {
-    /// <summary>The name of the setting that limits shards per node, without its <c>index.</c> or <c>cluster.</c> prefix.</summary>
-    internal const string ShardLimitSetting = "routing.allocation.total_shards_per_node";
-
     private const int MaxReasonLength = 240;
 
     private CachedTable? _last;
@@ -42,10 +40,6 @@ internal sealed class ShardTable
         return _isUnchanged;
     }
 
-    /// <returns>Null for no limit.</returns>
-    internal static int? ParseLimit(string? text) =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out var limit) && limit > 0 ? limit : null;
-
     internal static ImmutableArray<SlotRoles> TiersOf(IndexSettings? index)
     {
         var tiers = (index?["index.routing.allocation.include._tier_preference"] ?? "")
@@ -59,7 +53,8 @@ internal sealed class ShardTable
         var indices = layout.Indices.ToDictionary(index => index.Name, index => (
             Filter: AllocationFilter.Of(index.All.Select(setting => $"{setting.Key}={setting.Value}")),
             Tiers: TiersOf(index),
-            ShardLimit: ParseLimit(index[$"index.{ShardLimitSetting}"])));
+            Enable: index[PlacementRules.IndexEnable]?.ToLowerInvariant(),
+            ShardLimit: ShardView.ParseLimit(index[PlacementRules.IndexShardLimit])));
         return
         [
             .. from shard in Of(goal, layout.Copies, layout.InSync, layout.Indices)
@@ -68,6 +63,7 @@ internal sealed class ShardTable
                {
                    Filter = index.Filter,
                    MostPerNode = index.ShardLimit,
+                   Enable = index.Enable,
                    Tiers = index.Tiers.IsDefault ? [] : index.Tiers,
                    AwaitsItsData = layout.ShardsAwaitingData.Contains((shard.Index, shard.Number)),
                    Failure = Failure(goal, [.. failed[(shard.Index, shard.Number)]]),

@@ -42,6 +42,8 @@ internal sealed class SlotStartStop(CommandRun run, ProvisionedCluster cluster)
         {
             var stuck = await AwaitPreviousTasksAsync(slots);
             await cluster.InterruptedReplacement.FinishAsync(run.Cancellation);
+            if (revisions is not null) await ForgetIntendedRevisionsAsync();
+
             var startable = slots - stuck;
             if (!startable.IsEmpty) run.Progress.Report(new(goal.Names(startable), "starting"));
             foreach (var slot in startable)
@@ -75,6 +77,13 @@ internal sealed class SlotStartStop(CommandRun run, ProvisionedCluster cluster)
             stuck = slots.Where(slot => ecs.Slots[slot].LiveTasks > 0);
             return stuck.IsEmpty;
         }
+    }
+
+    /// <summary>No roll chose the revisions that are about to start, so they would otherwise count as manual changes.</summary>
+    private async Task ForgetIntendedRevisionsAsync()
+    {
+        if (await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation) is { } record)
+            await cluster.Site.Store.WriteRecordAsync(cluster.PresentGoal, record with { Intended = [] }, run.Cancellation);
     }
 
     private StageException NotStartedError(SlotSet stuck, SlotSet started)

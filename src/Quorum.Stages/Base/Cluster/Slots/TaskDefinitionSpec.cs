@@ -262,8 +262,11 @@ internal sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs i
         var max = InstanceTypes.Find(slot.InstanceType)!.MaxHeapMiB;
         if (slot.HeapMiB is { } declared) return Math.Min(declared, max);
 
-        return image.HeapMiB >= MemoryMiB(slot.InstanceType) ? max : null;
+        return image.HeapMiB > LargestHeapMiB(MemoryMiB(slot.InstanceType)) ? max : null;
     }
+
+    /// <summary>Returns the largest heap that leaves a task enough memory for the JVM's threads, code and network buffers.</summary>
+    public static int LargestHeapMiB(int taskMemoryMiB) => taskMemoryMiB * 3 / 4;
 
     /// <summary>Of Elasticsearch's container on an instance of this type.</summary>
     /// <exception cref="StageException">The type is not known.</exception>

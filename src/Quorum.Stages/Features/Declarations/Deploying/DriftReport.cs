@@ -2,13 +2,14 @@ using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
+using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Stack.Company;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Deploying;
 
 /// <summary>
-/// The manual changes that a smoke test finds in the security groups and in the definitions deployed from <c>cluster/</c>.
+/// The manual changes that a smoke test finds in the slots' services, the security groups and the definitions of <c>cluster/</c>.
 /// </summary>
 internal sealed record DriftReport(IReadOnlyList<string> Changes)
 {
@@ -52,6 +53,9 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         var report = await ReadFolderDriftAsync(cluster, cancellation);
         try
         {
+            var edits = await ServiceEdit.FindAsync(cluster, cancellation);
+            report = report with { Changes = [.. edits.Select(edit => $"{edit}"), .. report.Changes] };
+
             var stack = await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
             var rules = await AwsFailures.Explain(
                 "The security groups could not be checked for rules that were added by hand",

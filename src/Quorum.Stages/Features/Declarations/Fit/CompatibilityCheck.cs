@@ -2,6 +2,7 @@ using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Features.Images.Config;
 using Quorum.Features.Snapshots;
 using Quorum.Infra.Config;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Features.Declarations.Fit;
 
@@ -12,11 +13,6 @@ namespace Quorum.Features.Declarations.Fit;
 internal sealed class CompatibilityCheck
 {
     public const string ClusterShardLimit = "cluster.routing.allocation.total_shards_per_node";
-
-    /// <summary>
-    /// The number of shard copies that Quorum needs for the security index and for the probe indices of rolls and smoke tests.
-    /// </summary>
-    private const int ReservedShardCopies = 8;
 
     private readonly PlannedCluster _cluster;
     private readonly ClusterContent _content;
@@ -85,7 +81,7 @@ internal sealed class CompatibilityCheck
 
         var limit = NewIndex.ToNumber($"{setting.Body}");
         var nodes = _cluster.DataSlots.Count;
-        var needed = ReservedShardCopies + _content.Indices.Sum(CopiesOf);
+        var needed = DisablingSettings.ReservedShardCopies + _content.Indices.Sum(CopiesOf);
         if (limit is null or < 1 || (long)limit * nodes >= needed) return null;
 
         return new(

@@ -23,12 +23,6 @@ internal sealed class PlannedCluster(IReadOnlyList<SlotSpec> slots, Elasticsearc
     /// <summary>
     /// Returns whether the slot passes the allocation filter. An attribute whose value is known only at run time always passes.
     /// </summary>
-    public bool PassesFilter(AllocationFilter filter, SlotSpec slot)
-    {
-        var planned = new RollSlot(slot.Name, slot.Zone, default, Target: null, Digest: "", version)
-        {
-            Attributes = new(() => Image.Attributes.With(slot.Attributes)),
-        };
-        return filter.Admits(planned, node: null);
-    }
+    public bool PassesFilter(AllocationFilter filter, SlotSpec slot) =>
+        filter.Admits(PlannedNodes.AttributesOf(slot, () => Image.Attributes));
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
@@ -62,13 +63,14 @@ internal sealed partial class JvmOptions(Findings findings)
         var heap = _maxHeap ?? _initialHeap;
         if (heap is null) return;
 
-        var memoryBytes = (long)nodes.MemoryMiB << 20;
-        if (heap.Bytes >= memoryBytes)
+        var largestMiB = TaskDefinitionSpec.LargestHeapMiB(nodes.MemoryMiB);
+        if (heap.Bytes > (long)largestMiB << 20)
         {
             findings.Refuse(
                 heap.File,
                 heap.Line,
-                $"{heap.Option} does not fit the {nodes.MemoryMiB} MiB that Elasticsearch has on {nodes.SmallestType}",
+                $"{heap.Option} does not fit the {nodes.MemoryMiB} MiB that Elasticsearch has on {nodes.SmallestType}: "
+                    + $"with a heap above {largestMiB}m, the node can be killed under load",
                 $"use at most {nodes.MemoryMiB / 2}m (half of that memory), or delete -Xms and -Xmx: Elasticsearch then sizes the heap");
             return;
         }

@@ -54,6 +54,8 @@ internal static partial class ManagedSettings
         var (name, _) when name.StartsWith("discovery.", StringComparison.Ordinal) =>
             Kept("changes how nodes find each other", "Quorum sets up discovery"),
 
+        ("gateway.recover_after_data_nodes", [var text]) when int.TryParse(text, out var count) && count > nodes.DataSlots.Count =>
+            Refused("would keep the cluster from ever starting", $"the profile has only {nodes.DataSlots.Count} data nodes"),
         ("network.host" or "network.publish_host", _) => Ignored(AddressHint),
         ("network.bind_host" or "http.host" or "http.bind_host" or "transport.host" or "transport.bind_host"
             or "transport.publish_host", var hosts) =>

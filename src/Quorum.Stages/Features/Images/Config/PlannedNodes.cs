@@ -1,3 +1,7 @@
+using Quorum.Infra.Config;
+using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+
 namespace Quorum.Features.Images.Config;
 
 /// <summary>The node properties that the image's configuration is validated against. All slots run the same image.</summary>
@@ -14,4 +18,16 @@ internal sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool All
     /// cluster runs on real AWS.
     /// </summary>
     internal string? ReindexFrom { get; init; }
+
+    internal IReadOnlyList<SlotSpec> DataSlots { get; init; } = [];
+
+    /// <param name="ofImage">Returns the image's attributes. It is called only if they matter.</param>
+    internal static NodeAttributes AttributesOf(SlotSpec slot, Func<PlannedAttributes> ofImage)
+    {
+        var planned = new RollSlot(slot.Name, slot.Zone, default, Target: null, Digest: "", default)
+        {
+            Attributes = new(() => ofImage().With(slot.Attributes)),
+        };
+        return AllocationFilter.AttributesOf(planned, node: null);
+    }
 }

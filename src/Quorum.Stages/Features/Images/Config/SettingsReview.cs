@@ -2,6 +2,8 @@ using System.Text.RegularExpressions;
 using Quorum.Base.Input.Text;
 using Quorum.Base.Input.Values;
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Features.Images.Config;
 
@@ -36,6 +38,19 @@ internal sealed partial class SettingsReview(
     public void CheckVariable(EffectiveSetting setting)
     {
         if (setting.Value != "") CheckFormat(setting.File, setting.Line, setting.Name, setting.Value, isUnquoted: false);
+    }
+
+    /// <summary>Refuses the settings that would disable a cluster of the planned nodes.</summary>
+    public void CheckDisabling(IReadOnlyList<EffectiveSetting> settings, PlannedAttributes attributes)
+    {
+        var byName = settings.DistinctBy(setting => setting.Name).ToDictionary(setting => setting.Name);
+        var values = byName.Values.ToDictionary(each => each.Name, each => each.IsOn || each.IsOff ? $"{each.IsOn}" : each.Value);
+        var dataNodes = nodes.DataSlots.Select(slot => PlannedNodes.AttributesOf(slot, () => attributes));
+        foreach (var found in DisablingSettings.Find(new() { File = values }, [.. dataNodes]))
+        {
+            var (file, line, name, value) = byName[found.Setting.Name];
+            findings.Refuse(file, line, $"{name} cannot be {value}, because then {found.Effect}", "delete it");
+        }
     }
 
     private bool ReviewAndAccept(Setting setting)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Base.Clients.Elasticsearch.Client;
 
@@ -31,18 +32,22 @@ internal sealed partial class ElasticsearchClient
         static int Rank(JsonNode refusal) => Array.IndexOf(RoutinelyRefusingDeciders, $"{refusal["decider"]}");
 
         static bool Refuses(JsonNode? node, string decider) => RefusalsOf(node).Exists(each => $"{each["decider"]}" == decider);
-
-        static List<JsonNode> RefusalsOf(JsonNode? node) =>
-            [.. (node?["deciders"] as JsonArray ?? []).OfType<JsonNode>().Where(each => $"{each["decision"]}" == "NO")];
     }
 
-    /// <returns>The names of the nodes that would take the shard's unassigned replica if fewer recoveries were running.</returns>
-    internal async Task<string[]> NodesThrottlingReplicaAsync(string index, int shard, CancellationToken cancellation)
+    /// <returns>The decision on each data node about an unassigned copy of the shard. Empty if that copy has a node by now.</returns>
+    internal async Task<NodeDecision[]> NodeDecisionsAsync(string index, int shard, bool primary, CancellationToken cancellation)
     {
-        var explanation = await ExplainAsync(index, shard, primary: false, cancellation);
+        var explanation = await ExplainAsync(index, shard, primary, cancellation);
         if ($"{explanation["current_state"]}" != "unassigned") return [];
 
-        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
-        return [.. nodes.Where(node => $"{node!["node_decision"]}" == "throttled").Select(node => $"{node!["node_name"]}")];
+        var nodes =
+            from node in explanation["node_allocation_decisions"] as JsonArray ?? []
+            let refusals = RefusalsOf(node).Select(each => (Decider: $"{each["decider"]}", $"{each["explanation"]}"))
+            select new NodeDecision(
+                $"{node["node_name"]}", $"{node["node_decision"]}" == "throttled", refusals.DistinctBy(each => each.Decider).ToDictionary());
+        return [.. nodes];
     }
+
+    private static List<JsonNode> RefusalsOf(JsonNode? node) =>
+        [.. (node?["deciders"] as JsonArray ?? []).OfType<JsonNode>().Where(each => $"{each["decision"]}" == "NO")];
 }

@@ -10,7 +10,9 @@ internal sealed partial class ElasticsearchClient
 {
     private const string AllIndicesFlatQuery = "flat_settings=true&expand_wildcards=all";
     private const string UndottedIndicesPath = $"/*,-.*/_settings?{AllIndicesFlatQuery}";
-    private const string FailureIndicesPath = $"/*{FailuresSelector}/_settings?{AllIndicesFlatQuery}";
+
+    // The privilege "monitor" does not cover the selector ::failures, so the failure indices are read by their names.
+    private const string FailureIndicesPath = $"/.fs-*/_settings?{AllIndicesFlatQuery}";
     private const string DottedIndicesPath = $"/_cluster/state/metadata/.*?{AllIndicesFlatQuery}"
         + "&filter_path=metadata.indices.*.settings,metadata.data_stream.data_stream.*.failure_indices.index_name";
 

@@ -88,7 +88,7 @@ internal sealed partial class ElasticsearchClient
             var body = new JsonObject();
             foreach (var (name, text) in write)
             {
-                var scope = settings.Transient.ContainsKey(name) ? "transient" : "persistent";
+                var scope = settings.Find(name)?.Scope ?? "persistent";
                 var isList = stored[scope]?[name] is JsonArray && text is not null;
                 body[scope] ??= new JsonObject();
                 body[scope]![name] = isList ? JsonSerializer.SerializeToNode(Exclusions.Items(text!)) : text;
