@@ -115,7 +115,7 @@ internal sealed record RollRecord
 
     internal string[] HeldBy(int slot) => Held.ElementAtOrDefault(slot)?.Split(',') ?? [];
 
-    /// <summary>Returns the next <see cref="Intended"/>. A slot that the goal leaves alone keeps its revision, unless that is foreign.</summary>
+    /// <summary>Returns the next <see cref="Intended"/>. A slot without a target keeps its revision, unless that is foreign.</summary>
     internal static ImmutableArray<string?> IntendedAfter(RollRecord? last, Goal goal, EcsSnapshot ecs) =>
     [
         .. from slot in goal.All.AsEnumerable()

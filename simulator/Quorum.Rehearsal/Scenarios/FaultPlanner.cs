@@ -10,7 +10,7 @@ internal static class FaultPlanner
     private const double CalmShare = 0.15;
 
     private const int MostKinds = 6, MostPerKind = 3;
-    /// <summary>The share of seeds with leftovers, of those in which they are the only faults, and of leftovers that precede the roll.</summary>
+    /// <summary>The shares of seeds with leftovers, of those without other faults, and of leftovers that precede the roll.</summary>
     private const double LeftoverShare = 0.2, AloneShare = 0.5, BeforeShare = 0.3;
 
     public static readonly FaultKind[] Leftovers =

@@ -145,8 +145,8 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
         {
             var words = new List<DeciderWord>();
             var verdict = search.Decide(state, copy, node, words);
-            var refusals = words.Where(word => word.Verdict == AllocationVerdict.No);
-            return new(node.Name, verdict == AllocationVerdict.Throttle, refusals.ToDictionary(word => word.Decider, word => word.Explanation));
+            var refusals = words.Where(word => word.Verdict == AllocationVerdict.No).Select(word => (word.Decider, word.Explanation));
+            return new(node.Name, verdict == AllocationVerdict.Throttle, refusals.ToDictionary());
         }
     }
 

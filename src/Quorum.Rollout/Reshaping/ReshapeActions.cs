@@ -76,7 +76,8 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     {
         var refusal = await _refusalTracker.TrackAsync(view.RollView.Observation, view.RollView.Goal, waitReason, cancellation);
         _memory = _memory with { Refusal = refusal };
-        if (waitReason is { AwaitsWork: true }) _memory = await _transferTracker.TrackAsync(waitReason, _memory, view.Cluster, cancellation);
+        if (waitReason is { AwaitsWork: true })
+            _memory = await _transferTracker.TrackAsync(waitReason, _memory, view.Cluster, cancellation);
     }
 
     public void RecordAction(ReshapeView view, ReshapeDecision decision)

@@ -60,8 +60,11 @@ internal static class DisablingSettings
             (Allocation + "awareness.attributes", _)
                 when Exclusions.Items(setting.Value).Any(attribute => dataNodes.Any(node => node(attribute) == "")) =>
                 new(setting, "zone", "a data node that lacks one of these attributes gets no shard"),
-            (ShardLimit or "cluster.max_shards_per_node", var limit) when IsTooLow(limit, dataNodes.Count) =>
-                new(setting, setting.Name == ShardLimit ? "-1" : "1000", "the nodes have no room even for Quorum's own shards"),
+
+            // The rule copies-return judges a limit against the real shards. One in a file still needs its override.
+            (ShardLimit or "cluster.max_shards_per_node", var limit) when IsTooLow(limit, dataNodes.Count) => new(
+                setting, setting.Name == ShardLimit ? "-1" : "1000", "the nodes have no room even for Quorum's own shards",
+                BlocksRolls: setting.Source == SettingSource.File),
             (Allocation + "disk.threshold_enabled", "false") =>
                 new(setting, "true", "a disk can fill up until its node fails", BlocksRolls: false),
             ("cluster.persistent_tasks.allocation.enable", "none") =>

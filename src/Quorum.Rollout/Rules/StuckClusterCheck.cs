@@ -55,9 +55,9 @@ internal static class StuckClusterCheck
     private static Finding? Disabled(RollView view)
     {
         var isSkipped = view.Policy.SkipRules.Contains(ClusterRules.NoLeftoversName);
-        if (isSkipped || ClusterRules.Disabled(view) is not { } setting) return null;
+        if (isSkipped || view.Cluster.Shards.All(shard => shard.Unassigned == 0)) return null;
 
-        return view.Cluster.Shards.Any(shard => shard.Unassigned > 0) ? new(ClusterRules.NoLeftoversName, setting.Text, setting.WayOut) : null;
+        return ClusterRules.Disabled(view) is { } setting ? new(ClusterRules.NoLeftoversName, setting.Text, setting.WayOut) : null;
     }
 
     private static Finding? LostShard(RollView view)

@@ -40,8 +40,6 @@ public sealed class LeftoverRuleTests
     [InlineData(Allocation + "exclude._name", "es-a1", false)]
     [InlineData(Allocation + "exclude._name", "es-a1,es-b1,es-b1.by-quorum", false)]
     [InlineData(Allocation + "disk.threshold_enabled", "false", false)]
-    [InlineData("cluster.max_shards_per_node", "2", true)]
-    [InlineData("cluster.max_shards_per_node", "3", false)]
     public void Roll_UnderAClusterSetting_HaltsOnlyIfItCouldNotFinish(string name, string value, bool halts)
     {
         var decision = Decide(Make.Persistent(name, value));
@@ -49,6 +47,13 @@ public sealed class LeftoverRuleTests
         Assert.Equal(halts ? DecisionKind.Halt : DecisionKind.OpenSet, decision.Kind);
         if (halts) Assert.Contains($$$"""{"persistent":{"{{{name}}}":null}}""", decision.Why!.WayOut);
     }
+
+    [Theory]
+    [InlineData("7", true)]
+    [InlineData("8", false)]
+    [InlineData("-1", false)]
+    public void ShardLimit_WithoutRoomForQuorumsOwnShards_IsDisabling(string limit, bool isDisabling) =>
+        Assert.Equal(isDisabling, DisablingSettings.Find(Make.Persistent(DisablingSettings.ShardLimit, limit), [_ => "a"]).Any());
 
     [Theory]
     [InlineData("9.1.0", true, "all", null, true)]
@@ -155,7 +160,8 @@ public sealed class LeftoverRuleTests
 
         Assert.Equal(halts, found?.WayOut.Contains("""PUT /logs/_settings {"index.number_of_replicas":1}""") == true);
 
-        static ShardView WithFirstCopy(CopyState state) => new("logs", 0, Yellow.Copies.SetItem(0, Yellow.Copies[0] with { State = state }));
+        static ShardView WithFirstCopy(CopyState state) =>
+            new("logs", 0, Yellow.Copies.SetItem(0, Yellow.Copies[0] with { State = state }));
     }
 
     [Theory]

@@ -95,13 +95,11 @@ public sealed class LeftoverSettingTests : LeftoverScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Setting_ThatIsSetWhileANodeIsDown_HaltsTheRollWithinMinutes(string scope, string name, string value)
     {
-        var isDown = false;
-        var restarting = Lab.RunAsync(Restart.Split(' '), new() { OnOutput = text => isDown |= text.Contains("start es-b1") });
-        await Lab.UntilAsync(() => Task.FromResult(isDown || restarting.IsCompleted));
+        await Lab.RunAsync(Restart, interruptAt: "to be STOPPED");
         await SetAsync(scope, name, value);
         var setAt = Lab.Clock.Now;
 
-        var halted = await restarting;
+        var halted = await Lab.RunAsync(Restart);
         Assert.False(halted.Succeeded, halted.Output);
         Assert.InRange(Lab.Clock.Now - setAt, TimeSpan.Zero, Minutes);
 

@@ -45,8 +45,10 @@ internal static class CoordinationChecks
                 + $"if the setting remains, somebody else set it, and {Advice.Status} prints the request that resets it",
             (seen, expected) => seen.Settings.Judge(settings => LeftoverSettings(settings, seen.FindDisablingSettings(expected))))
         {
-            BetterRemedy = (seen, expected) => seen.FindDisablingSettings(expected).Find(each => each.Setting != Rollout.RollRecord.Restriction)
-                is { } theirs ? $"Unless somebody still needs the setting, reset it: {theirs.ResetRequest}" : null,
+            BetterRemedy = (seen, expected) => seen.FindDisablingSettings(expected)
+                .Where(each => each.Setting != Rollout.RollRecord.Restriction)
+                .Select(theirs => $"Unless somebody still needs the setting, reset it: {theirs.ResetRequest}")
+                .FirstOrDefault(),
         },
         new("no-initial-master-nodes",
             "With cluster.initial_master_nodes set, a node that loses its volume may form a second cluster. "

@@ -34,8 +34,8 @@ internal sealed class Revision(TaskDefinition definition)
     private IReadOnlyDictionary<string, long> AllSecretVersions => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;
 
     /// <summary>
-    /// Returns an upper limit for the heap that the container's image sets. Releases before 1.6.0 did not record the heap, so it is taken to
-    /// fit the container unless the task definition overrides it.
+    /// Returns an upper limit for the heap that the container's image sets. Releases before 1.6.0 did not record the heap, so it is
+    /// taken to fit the container unless the task definition overrides it.
     /// </summary>
     public static int ImageHeapLimitOf(ContainerDefinition container)
     {

@@ -43,8 +43,8 @@ internal sealed partial class ElasticsearchClient
         var nodes =
             from node in explanation["node_allocation_decisions"] as JsonArray ?? []
             let refusals = RefusalsOf(node).Select(each => (Decider: $"{each["decider"]}", $"{each["explanation"]}"))
-            select new NodeDecision(
-                $"{node["node_name"]}", $"{node["node_decision"]}" == "throttled", refusals.DistinctBy(each => each.Decider).ToDictionary());
+            let isThrottled = $"{node["node_decision"]}" == "throttled"
+            select new NodeDecision($"{node["node_name"]}", isThrottled, refusals.DistinctBy(each => each.Decider).ToDictionary());
         return [.. nodes];
     }
 
