@@ -10,10 +10,13 @@ internal sealed record LastingRefusal(ShardView Shard, string Decider, string Ex
 
     /// <summary>
     /// The deciders whose "no" lasts. The first ones refuse some nodes in every healthy cluster, so the last is the likeliest cause.
-    /// <c>node_version</c> is missing because an upgrade removes it, and <c>enable</c> because the roll itself sets that.
+    /// <c>node_version</c> lasts because no node is upgraded during the wait. <c>enable</c> is missing because the roll itself sets it.
     /// </summary>
     private static readonly string[] Deciders =
-        ["same_shard", "data_tier", "awareness", "filter", "node_shutdown", "shards_limit", "disk_threshold", "restore_in_progress"];
+    [
+        "node_version", "same_shard", "data_tier", "awareness", "filter", "node_shutdown", "shards_limit", "disk_threshold",
+        "restore_in_progress",
+    ];
 
     /// <summary>True if a shard that moves away, or a volume that is growing, may still make room.</summary>
     public bool IsAboutRoom => Decider is "shards_limit" or "disk_threshold";

@@ -114,7 +114,8 @@ public sealed class LeftoverRuleTests
     [InlineData("same_shard|same_shard|filter", "filter")]
     [InlineData("same_shard filter|awareness disk_threshold|same_shard", "awareness")]
     [InlineData("same_shard|same_shard|", null)]
-    [InlineData("same_shard|same_shard|node_version", null)]
+    [InlineData("same_shard|same_shard|node_version", "same_shard")]
+    [InlineData("same_shard|throttling|node_version", null)]
     [InlineData("same_shard enable|same_shard enable|enable", null)]
     public void Refusal_OfACopy_LastsOnlyIfItDoesOnEveryNode(string decidersByNode, string? cause)
     {
