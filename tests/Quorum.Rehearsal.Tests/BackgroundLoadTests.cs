@@ -111,16 +111,18 @@ public sealed class BackgroundLoadTests
         Assert.InRange(polls, seconds / 15, seconds / 7);
     }
 
-    [Fact]
-    public void Wait_ThatCannotEnd_IsNotKeptAliveByNewMoves()
+    [Theory]
+    [InlineData(false, "copies-return")]
+    [InlineData(true, "green")]
+    public void Wait_ThatCannotEnd_IsNotKeptAliveByNewMoves(bool skipsTheEarlyHalt, string rule)
     {
         var roll = new ModelRoll(ModelRoll.Cluster(perZone: 2) with { Weather = new(Moves: 2, 0, 0, SlowestBytesPerSecond: 1 << 18) });
         var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
         search.CreateIndex(state.Master!, "too-wide", shards: 1, replicas: 6);
 
-        var result = roll.Run(roll.World.Goal(2), ShortTimeouts);
+        var result = roll.Run(roll.World.Goal(2), skipsTheEarlyHalt ? ShortTimeouts with { SkipRules = ["copies-return"] } : ShortTimeouts);
 
-        Assert.Equal((RollEnd.Halted, "green"), (result.End, result.Decision.Why?.Name));
+        Assert.Equal((RollEnd.Halted, rule), (result.End, result.Decision.Why?.Name));
     }
 
     /// <summary>

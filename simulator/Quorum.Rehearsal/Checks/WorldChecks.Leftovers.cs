@@ -39,6 +39,12 @@ internal sealed partial class WorldChecks
             _ => true,
         }));
 
+    /// <summary>A rollback does not wait for copies that no node may take. Every other promise about copies still holds.</summary>
+    private bool RollsBackPastALeftover(ClusterState state, ShardGroup group) =>
+        _trouble.HadLeftovers
+        && _world.Store.Record?.Direction == RollDirection.Back
+        && group.Copies.TrueForAll(copy => copy.Active || (copy.Node is null && IsRefusedForGood(state, copy)));
+
     private void BlamesOnlyRealLeftovers(Finding why)
     {
         var blamesASetting = why.Name is "copies-return" or "no-leftovers";

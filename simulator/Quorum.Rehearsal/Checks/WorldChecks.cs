@@ -245,7 +245,7 @@ internal sealed partial class WorldChecks
         foreach (var group in Groups(state))
         {
             if (WasCreatedAfterPoll(group, node.Id)) continue;
-            if (mustBeWhole && group.ActiveCopies < group.Copies.Count)
+            if (mustBeWhole && group.ActiveCopies < group.Copies.Count && !RollsBackPastALeftover(state, group))
                 Fail("recovered-first", $"{name} is stopped while {group} has {group.ActiveCopies} of {group.Copies.Count} copies");
             var active = group.Copies.Where(copy => copy.Active).ToList();
             if (active.Exists(copy => EndsOf(copy).Contains(node))
