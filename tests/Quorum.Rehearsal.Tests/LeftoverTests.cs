@@ -35,6 +35,11 @@ public sealed class LeftoverTests
         Assert.Equal("no-vain-wait", Rehearse.Run(tooManyReplicas, trace: false, runner => runner.Hooks = neverAsks).Failure);
     }
 
+    /// <summary>In this seed an index's allocation is switched off during a rollback, so each further restart would cost a copy.</summary>
+    [Fact]
+    public void Rollback_UnderAnIndexWhoseAllocationIsOff_FinishesAfterTheAdvice() =>
+        Assert.False(Rehearse.Run(ScenarioGenerator.Make(7532)).Failed);
+
     private static Scenario With(Fault fault) => ScenarioGenerator.Make(1, small: true) with
     {
         Slots = ScenarioGenerator.Slots(perZone: 2),

@@ -112,7 +112,8 @@ internal static class ClusterRules
         (view.Record.Direction == RollDirection.Back || view.Policy.TakesBack)
         && !view.Outdated.IsEmpty
         && view.Away.IsEmpty
-        && view.Now - view.Memory.StuckSince >= view.Policy.StaleReadWindow;
+        && view.Now - view.Memory.StuckSince >= view.Policy.StaleReadWindow
+        && PlacementRules.FindSwitchedOff(view) is null;
 
     /// <summary>Slots that still hold copies although the cluster's filter bars them. A filter that has done its work may stay.</summary>
     private static SlotSet BeingEmptied(RollView view) => view.Cluster is { Filter: { } filter } cluster

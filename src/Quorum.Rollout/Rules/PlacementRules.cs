@@ -62,6 +62,11 @@ internal static class PlacementRules
     public static ConstrainedIndex? FindUnderReplicated(RollView view) =>
         FindConstrained(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
 
+    /// <summary>Finds an index that lacks copies because its allocation is off. No restart helps it, not even in a rollback.</summary>
+    public static ConstrainedIndex? FindSwitchedOff(RollView view) => view.Policy.SkipRules.Contains(Name)
+        ? null
+        : FindConstrained(view, (shards, _) => IsSwitchedOff(shards[0]) && shards.Any(shard => shard.Unassigned > 0));
+
     /// <param name="isRelevant">Selects the indices to check. It receives an index's shards, and the slots that violate the
     /// index's allocation settings.</param>
     private static ConstrainedIndex? FindConstrained(RollView view, Func<List<ShardView>, SlotSet, bool> isRelevant)

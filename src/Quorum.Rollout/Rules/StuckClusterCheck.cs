@@ -73,9 +73,7 @@ internal static class StuckClusterCheck
 
     private static Finding? UnassignableCopies(RollView view)
     {
-        if (!MayHalt(view)) return null;
-
-        var constrained = PlacementRules.FindUnderReplicated(view);
+        var constrained = MayHalt(view) ? PlacementRules.FindUnderReplicated(view) : PlacementRules.FindSwitchedOff(view);
         if (constrained is null || IlmWork.IsPartOfAShrink(view.Cluster, constrained.Index)) return RefusedCopy(view);
 
         return new(
