@@ -114,11 +114,12 @@ public sealed class AllocationTests
         Assert.Equal(HealthStatus.Green, scene.Status);
     }
 
+    /// <summary>Elastic's reference says that the setting does not affect the recovery of a restarted node's own primaries.</summary>
     [Theory]
-    [InlineData("primaries", true)]
-    [InlineData("new_primaries", false)]
-    [InlineData("none", false)]
-    public void AllocationEnable_DecidesOnReturningPrimaries(string enable, bool allocated)
+    [InlineData("primaries")]
+    [InlineData("new_primaries")]
+    [InlineData("none")]
+    public void AllocationEnable_DoesNotKeepAReturningPrimaryAway(string enable)
     {
         var scene = Scene.Formed();
         var index = scene.Index(replicas: 0);
@@ -126,7 +127,7 @@ public sealed class AllocationTests
         scene.Restart(index.Shards[0].Primary.Node!.Name);
         scene.Run(60);
 
-        Assert.Equal(allocated, index.Shards[0].Primary.Active);
+        Assert.True(index.Shards[0].Primary.Active);
     }
 
     [Fact]

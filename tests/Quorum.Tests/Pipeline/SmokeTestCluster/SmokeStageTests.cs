@@ -128,7 +128,7 @@ public sealed class SmokeStageTests
         };
         var status = ClusterStatus.From(seen, Healthy.Expected, "");
         Assert.False(status.Zones[2].Slots[0].InCluster);
-        Assert.Equal(["persistent cluster.routing.allocation.enable = primaries"], status.Leftovers);
+        Assert.Equal(["persistent cluster.routing.allocation.enable = primaries, so no replica is assigned"], status.Leftovers);
         Assert.Equal(["GET /_nodes/stats: no answer", "GET /_nodes/shutdown: no answer"], status.Errors);
         Assert.Equal(["logs[0] (NODE_LEFT)"], status.WithoutPrimary);
     }
