@@ -68,8 +68,8 @@ public sealed class CommonQuestionTests : LabScenario
         var status = (await Lab.RunAsync("Status")).Output;
 
         Assert.DoesNotContain("number_of_replicas", status);
-        var explain = Assert.Single(PrintedAdvice.AllCommands(status), command => command[0] == "Curl");
-        Assert.Contains("routing.allocation.enable", (await Lab.MustAsync(explain)).Output);
+        Assert.Contains("index.routing.allocation.enable is none", status);
+        Assert.Contains("""PUT /notes/_settings {"index.routing.allocation.enable":null}""", status);
     }
 
     [Fact]
