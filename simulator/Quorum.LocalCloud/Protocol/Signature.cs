@@ -58,16 +58,17 @@ internal sealed record Signature(string AccessKeyId, string Date, string Region,
 
     private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    // No path or query of the embedded AWS needs the second encoding that AWS asks for.
     private string Canonical(HttpRequest request, byte[] body)
     {
         var target = request.HttpContext.Features.Get<IHttpRequestFeature>()!.RawTarget.Split('?', 2);
+        // Every service but S3 encodes the path a second time.
+        var path = Service == "s3" ? target[0] : string.Join('/', target[0].Split('/').Select(Uri.EscapeDataString));
         var query = target.Length == 1 ? [] : target[1].Split('&').Select(pair => pair.Contains('=') ? pair : pair + "=");
         var headers = SignedHeaders.Select(name => $"{name}:{string.Join(',', request.Headers[name].Select(Trimmed))}\n");
         return string.Join(
             '\n',
             request.Method,
-            target[0],
+            path,
             string.Join('&', query.Order(StringComparer.Ordinal)),
             string.Concat(headers),
             string.Join(';', SignedHeaders),

@@ -77,8 +77,8 @@ public sealed class FirstMonthTests : LabScenario
 
     [Theory]
     [InlineData("""{"Tags":{"Team":"search"}}""", """write it as "InfraOptions": { "tags": … }""")]
-    [InlineData("""{"InfraOptions":{"Tags":"a"}}""", "did you mean tags?")]
-    [InlineData("""{"InfraOptions":{"Tags":{"Team":"search"}}}""", "did you mean tags?")]
+    [InlineData("""{"InfraOptions":{"Tag":"a"}}""", "did you mean tags?")]
+    [InlineData("""{"InfraOptions":{"Tag":{"Team":"search"}}}""", "did you mean tags?")]
     [InlineData("""{"InfraOptions":{"tags":{"Team":"search","Owner":null}}}""", "one plain value for Owner")]
     public async Task Tags_InAWrongForm_AreRefusedWithTheRightOne(string profile, string expectedText)
     {

@@ -190,11 +190,11 @@ public sealed class SettingsReaderTests
     }
 
     [Theory]
-    [InlineData("SlotsPerZone", "31", "30")]
-    [InlineData("VolumeSize", "9", "10")]
-    [InlineData("LocalPort", "80", "1024")]
+    [InlineData("SlotsPerZone", "31", null)]
+    [InlineData("VolumeSize", "9", null)]
+    [InlineData("LocalPort", "80", null)]
     [InlineData("ClusterAccess", "smm", "ssm")]
-    public void Read_ANearMiss_SuggestsTheNearestValue(string parameter, string value, string instead) =>
+    public void Read_ANearMiss_SuggestsAWordButNoOtherNumber(string parameter, string value, string? instead) =>
         Assert.Equal(instead, Assert.Single(Problems(new() { [parameter] = value })).Instead);
 
     private static QuorumSettings Read(Dictionary<string, string> changes) =>
