@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Base.Input.Settings;
 using Quorum.Base.Input.Text;
 using Quorum.Features.Declarations;
 using Quorum.Features.Images.Config;

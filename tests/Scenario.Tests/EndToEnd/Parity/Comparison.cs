@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using Quorum.Base.Input.Text;
 
 namespace Quorum.Scenarios.EndToEnd.Parity;
 
