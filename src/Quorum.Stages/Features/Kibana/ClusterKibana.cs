@@ -10,7 +10,6 @@ using Quorum.Foundation;
 using Quorum.Infra.Kibana;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
-using Quorum.Rollout.Observing;
 using Quorum.Rollout.Rules;
 
 namespace Quorum.Features.Kibana;

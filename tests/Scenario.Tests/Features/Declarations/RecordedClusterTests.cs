@@ -6,7 +6,6 @@ using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Rollout;
-using Quorum.Rollout.Observing;
 
 namespace Quorum.Scenarios.Features.Declarations;
 
