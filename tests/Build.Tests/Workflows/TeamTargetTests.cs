@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Build.Tests.Documents;
 
 namespace Build.Tests.Workflows;
 
