@@ -22,7 +22,7 @@ internal static partial class MissingLayers
             select image.ID;
         var remove = ShellCommand.Of("docker image rm --force").With(ids);
         return $"Docker has lost a layer, so remove this machine's copies of the image and its base image: {remove}\n"
-            + $"then build it again: {Advice.Rerun}\nif that fails too, update Docker to a version after 29.7, and repeat both steps";
+            + $"then: {Advice.Rerun}\nif another image or a container still holds the layer, update Docker beyond 29.7 and repeat both";
     }
 
     public static string RepositoryOf(string name) => name.Split('@') is [var repository, _] ? repository : name[..name.LastIndexOf(':')];
