@@ -91,13 +91,11 @@ internal sealed partial class ProfileFile(string root, string profile)
     private Match? Find(string key) => (IsOption(key) ? Options : Top) is { Value: "{" } parent ? Member(parent, key) : null;
 
     /// <summary>Returns the first token of a member's value.</summary>
-    private Match? Member(Match opening, string key)
-    {
-        var tokens = Inside(opening).ToList();
-        return tokens.Skip(2).Where((_, place) => tokens[place + 1].Value == ":" && IsKey(tokens[place])).FirstOrDefault();
+    private Match? Member(Match opening, string key) => Inside(opening).SkipWhile(token => !IsKey(token, key)).ElementAtOrDefault(2);
 
-        bool IsKey(Match name) => TypedText.Normalize(TextOf(name)) == TypedText.Normalize(key);
-    }
+    // A profile may spell a key in any case, and with hyphens.
+    private bool IsKey(Match token, string key) =>
+        TypedText.Normalize(TextOf(token)) == TypedText.Normalize(key) && TokensFrom(EndOf(token)).FirstOrDefault()?.Value == ":";
 
     /// <summary>Returns the tokens of an object or a list up to its closing bracket. Of a nested one, only the brackets appear.</summary>
     private IEnumerable<Match> Inside(Match opening)

@@ -92,6 +92,14 @@ public sealed class ProfileFileTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Value_UnderAKeyInAnotherSpelling_IsFound()
+    {
+        var profile = Open("""{ "a": "DeployRegion", "deploy-region": "eu-west-1", "infraOptions": { "StateBackend": "s3://ours" } }""");
+
+        Assert.Equal(("eu-west-1", "s3://ours"), (profile.ValueOf("DeployRegion"), profile.ValueOf("stateBackend")));
+    }
+
     /// <summary>Bootstrap also reads the other profiles, which nothing has validated.</summary>
     [Fact]
     public void Value_OfAnyText_IsReadWithoutAnException() =>
