@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Build.Tests.Documents;
 using Quorum.Base.Clients.Changes;
 using Quorum.Base.Running;
 using Quorum.Features.Certificates;

@@ -25,5 +25,5 @@ internal static partial class MissingLayers
             + $"then: {Advice.Rerun}\nif another image or a container still holds the layer, update Docker beyond 29.7 and repeat both";
     }
 
-    public static string RepositoryOf(string name) => name.Split('@') is [var repository, _] ? repository : name[..name.LastIndexOf(':')];
+    public static string RepositoryOf(string name) => Regex.Replace(name, @"(:[^/@]+)?(@.*)?\z", "");
 }
