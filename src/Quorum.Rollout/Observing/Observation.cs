@@ -68,7 +68,7 @@ internal sealed record RollMemory
     internal Recoveries? Recoveries { get; init; }
 
     /// <summary>Why Elasticsearch does not assign a copy that the run waits for; null unless waiting cannot help.</summary>
-    internal Rules.LastingRefusal? Refusal { get; init; }
+    internal LastingRefusal? Refusal { get; init; }
 
     /// <summary>The first backup that ran while this run waited for snapshots, since its last stop.</summary>
     internal string? AwaitedBackup { get; init; }

@@ -1,4 +1,6 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Observing;
+using static Quorum.Rollout.Observing.NodeNames;
 
 namespace Quorum.Rollout.Reshaping;
 
@@ -12,7 +14,7 @@ namespace Quorum.Rollout.Reshaping;
 /// <param name="fileSettings">The exclusions in <c>elasticsearch.yml</c>. They are copied to the cluster settings during a drain.</param>
 internal sealed class Exclusions(IReadOnlyDictionary<string, string> stored, IReadOnlyDictionary<string, string> fileSettings)
 {
-    public const string Prefix = "cluster.routing.allocation.exclude.", NameSetting = Prefix + "_name";
+    public const string Prefix = "cluster.routing.allocation.exclude.", NameSetting = NodeNames.Setting;
 
     /// <summary>The filters for IP addresses accept other text only if it has a wildcard.</summary>
     private const string StampPrefix = "*.by-quorum-";
@@ -25,8 +27,6 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> stored, IRe
 
     public static bool Includes(string setting) => setting.StartsWith(Prefix, StringComparison.Ordinal);
 
-    public static string[] Items(string list) => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-
     public static string WithoutStamp(string list) => string.Join(',', list.Split(',').Where(item => !IsStamp(item)));
 
     /// <param name="isForced">Whether to put all exclusions into effect again even if the names stay the same.</param>
@@ -37,7 +37,7 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> stored, IRe
         var stamped = Enumerable.Range(0, wanted.Count + 1).Select(variant => AddStamp(wanted, variant));
 
         var hasOnlyNameFilter = fileSettings.Count == 0 && wanted.All(each => each.Setting == NameSetting);
-        if (RemovalMarks.OwnNames(names).Any() && !hasOnlyNameFilter)
+        if (OwnNames(names).Any() && !hasOnlyNameFilter)
             return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
 
         var unstampedWrite = wanted.ToDictionary(each => each.Setting, each => each.IsCopiedFromFile ? null : each.Text);
@@ -80,7 +80,7 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> stored, IRe
             return stamp.EndsWith(FileCopyMark(WithoutStamp(text)), StringComparison.Ordinal);
 
         // Earlier releases copied the names without a stamp.
-        var quorumNames = RemovalMarks.OwnNames(Items(text)).ToList();
+        var quorumNames = OwnNames(Items(text)).ToList();
         return quorumNames.Count > 0
             && fileSettings.TryGetValue(setting, out var fileValue)
             && ForeignItems(text).SequenceEqual(Items(fileValue).Except(quorumNames));
@@ -116,7 +116,7 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> stored, IRe
     private static string FileCopyMark(string list) => $"-copy-{ShortHash.Of(ForeignItems(list))}";
 
     private static IEnumerable<string> ForeignItems(string list) =>
-        Items(list).Except(RemovalMarks.OwnNames(Items(list)).SelectMany(RemovalMarks.WithOwnerMarker));
+        Items(list).Except(OwnNames(Items(list)).SelectMany(WithOwnerMarker));
 
     private static bool IsStamp(string item) => item.TrimStart().StartsWith(StampPrefix, StringComparison.Ordinal);
 

@@ -1,17 +1,16 @@
 using System.Collections.Immutable;
 using Quorum.Rollout.Observing;
+using static Quorum.Rollout.Observing.NodeNames;
 
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
 /// Reads what Quorum sets in Elasticsearch to remove a slot or change its roles: <c>remove</c> shutdown records, allocation filter entries
-/// and voting exclusions. Each is labelled as Quorum's, so that a later run can find and remove it. Filters and exclusions have no field
-/// for a label, so Quorum adds a dummy node name that ends in <c>.by-quorum</c>.
+/// and voting exclusions. Each is labelled as Quorum's, so that a later run can find and remove it.
 /// </summary>
 internal sealed class RemovalMarks
 {
     private const string ReasonPrefix = "quorum-reshape:";
-    private const string OwnerSuffix = ".by-quorum";
     private const string FilterPrefix = Exclusions.NameSetting + "=";
 
     private readonly ClusterSnapshot _cluster;
@@ -44,19 +43,8 @@ internal sealed class RemovalMarks
 
     public static string ShutdownReasonFor(string slot) => ReasonPrefix + slot;
 
-    public static string[] WithOwnerMarker(string slot) => [slot, slot + OwnerSuffix];
-
     public static bool IsOurs(ShutdownRecord record) =>
         record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
-
-    /// <summary>Returns true while Quorum's own filter drains a slot.</summary>
-    public static bool IsDraining(SettingLayers settings) =>
-        OwnNames(Exclusions.Items(settings.Find(Exclusions.NameSetting)?.Value ?? "")).Any();
-
-    /// <summary>Returns the slot names that Quorum added to a filter or to the voting exclusions.</summary>
-    public static IEnumerable<string> OwnNames(IEnumerable<string> names) => names
-        .Where(name => name.EndsWith(OwnerSuffix, StringComparison.Ordinal))
-        .Select(name => name[..^OwnerSuffix.Length]);
 
     /// <summary>
     /// Returns the new value of the <c>exclude._name</c> allocation filter: the given slots, plus any names that Quorum did not add.
@@ -96,7 +84,7 @@ internal sealed class RemovalMarks
     private static ImmutableArray<string> NamesInFilter(ClusterSnapshot cluster)
     {
         var setting = cluster.StuckSettings.FirstOrDefault(IsFilter);
-        return setting is null ? [] : [.. Exclusions.Items(setting[FilterPrefix.Length..])];
+        return setting is null ? [] : [.. Items(setting[FilterPrefix.Length..])];
     }
 
     private static bool IsFilter(string setting) => setting.StartsWith(FilterPrefix, StringComparison.Ordinal);

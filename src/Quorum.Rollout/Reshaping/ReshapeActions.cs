@@ -164,7 +164,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
                 break;
 
             case ReshapeKind.LeaveVoting:
-                yield return token => port.ExcludeFromVotingAsync(RemovalMarks.WithOwnerMarker(shape.Goal.Names(slots)), token);
+                yield return token => port.ExcludeFromVotingAsync(NodeNames.WithOwnerMarker(shape.Goal.Names(slots)), token);
                 break;
 
             case ReshapeKind.ClearVotingExclusions:

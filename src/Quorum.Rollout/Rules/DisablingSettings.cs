@@ -1,6 +1,5 @@
 using System.Globalization;
 using Quorum.Rollout.Observing;
-using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rollout.Rules;
 
@@ -58,7 +57,7 @@ internal static class DisablingSettings
                 or Allocation + "node_concurrent_outgoing_recoveries", "0") => new(setting, "2", "no replica recovers"),
             (Allocation + "node_initial_primaries_recoveries", "0") => new(setting, "4", "no primary starts"),
             (Allocation + "awareness.attributes", _)
-                when Exclusions.Items(setting.Value).Any(attribute => dataNodes.Any(node => node(attribute) == "")) =>
+                when NodeNames.Items(setting.Value).Any(attribute => dataNodes.Any(node => node(attribute) == "")) =>
                 new(setting, "zone", "a data node that lacks one of these attributes gets no shard"),
 
             // The rule copies-return judges a limit against the real shards. One in a file still needs its override.
@@ -78,7 +77,7 @@ internal static class DisablingSettings
     /// <summary>A shard and its replica need two zones. Quorum's own drain has been checked before it began, and ends by itself.</summary>
     private static IEnumerable<DisablingSetting> UnsatisfiableFilters(SettingLayers settings, IReadOnlyList<NodeAttributes> dataNodes)
     {
-        if (FilterOf(settings.InEffect()) is not { } filter || RemovalMarks.IsDraining(settings)) return [];
+        if (FilterOf(settings.InEffect()) is not { } filter || NodeNames.IsDraining(settings)) return [];
         if (CountZones(dataNodes.Where(filter.Admits)) >= Math.Min(2, CountZones(dataNodes))) return [];
 
         const string effect = "too few zones have a node that may hold shards";

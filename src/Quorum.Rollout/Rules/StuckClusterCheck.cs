@@ -1,6 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Rollout.Observing;
-using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rollout.Rules;
 
@@ -32,7 +31,7 @@ internal static class StuckClusterCheck
     /// </summary>
     public static IEnumerable<ShardView> AwaitedShards(RollView view)
     {
-        if (AwaitsANode(view) || !MayHalt(view) || RemovalMarks.IsDraining(view.Cluster.Settings)) return [];
+        if (AwaitsANode(view) || !MayHalt(view) || NodeNames.IsDraining(view.Cluster.Settings)) return [];
 
         return view.Cluster.Shards.Where(shard =>
             shard is { Unassigned: > 0, IsMoving: false, AwaitsItsData: false }
@@ -89,7 +88,7 @@ internal static class StuckClusterCheck
         return new(
             PlacementRules.Name,
             $"no node may take the missing copy of shard {refusal.Shard}: {refusal.Explanation}",
-            $"{refusal.Advise(view)}, then {Advice.Rerun}")
+            $"{RuleAdvice.For(refusal, view)}, then {Advice.Rerun}")
         {
             Patience = refusal.IsAboutRoom ? view.Policy.ShortBudget : TimeSpan.Zero,
             AwaitsWork = refusal.IsAboutRoom,

@@ -16,7 +16,7 @@ public sealed class DrainGuardTests
     [Fact]
     public void Exclusion_WithoutOtherFilters_IsWrittenOnceAndWithoutAStamp()
     {
-        var names = RemovalMarks.WithOwnerMarker("es-a1");
+        var names = NodeNames.WithOwnerMarker("es-a1");
 
         var write = Assert.Single(new Exclusions(NoSettings, NoSettings).WritesFor(names));
 
@@ -27,7 +27,7 @@ public sealed class DrainGuardTests
     [Fact]
     public void Exclusion_BesideAnotherFilter_IsRepeatedOnlyByForce()
     {
-        var names = RemovalMarks.WithOwnerMarker("es-a1");
+        var names = NodeNames.WithOwnerMarker("es-a1");
         var stored = ExclusionsAfter(ExclusionsAfter(new() { [ExcludedIpsSetting] = "10.0.0.1" }).WritesFor(names)[0]);
 
         Assert.Empty(stored.WritesFor(names));
@@ -44,7 +44,7 @@ public sealed class DrainGuardTests
             StuckSettings =
             [
                 $"{Exclusions.NameSetting}="
-                    + $"{string.Join(',', RemovalMarks.WithOwnerMarker("es-a1").Concat(RemovalMarks.WithOwnerMarker("es-a2")))}"
+                    + $"{string.Join(',', NodeNames.WithOwnerMarker("es-a1").Concat(NodeNames.WithOwnerMarker("es-a2")))}"
             ],
             ExclusionsNeedRepair = true,
         };

@@ -47,7 +47,7 @@ public sealed class FilterConditionsTests
         const string setting = Exclusions.Prefix + "_ip";
         var exclusions = new Exclusions(new Dictionary<string, string>(), new Dictionary<string, string> { [setting] = "" });
 
-        var write = Assert.Single(exclusions.WritesFor(RemovalMarks.WithOwnerMarker("a2")));
+        var write = Assert.Single(exclusions.WritesFor(NodeNames.WithOwnerMarker("a2")));
 
         Assert.Null(write.GetValueOrDefault(setting));
     }

@@ -81,15 +81,15 @@ public sealed class ExclusionsTests
 
     private void Drain(params string[] slots)
     {
-        var foreignNames = Current.Names.Except(RemovalMarks.OwnNames(Current.Names).SelectMany(RemovalMarks.WithOwnerMarker));
-        foreach (var write in Current.WritesFor([.. foreignNames, .. slots.SelectMany(RemovalMarks.WithOwnerMarker)]))
+        var foreignNames = Current.Names.Except(NodeNames.OwnNames(Current.Names).SelectMany(NodeNames.WithOwnerMarker));
+        foreach (var write in Current.WritesFor([.. foreignNames, .. slots.SelectMany(NodeNames.WithOwnerMarker)]))
         {
             var before = EffectiveSettings();
             foreach (var (name, value) in write) Store(name, value);
             Assert.Empty(EffectiveSettings().Intersect(before));
         }
 
-        Assert.Equal(slots, RemovalMarks.OwnNames(Current.Names));
+        Assert.Equal(slots, NodeNames.OwnNames(Current.Names));
         Assert.False(Current.NeedRepair);
     }
 

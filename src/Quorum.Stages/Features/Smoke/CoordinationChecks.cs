@@ -5,6 +5,7 @@ using Quorum.Foundation;
 using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Rules;
 using static Quorum.Base.Running.Finding;
+using NodeNames = Quorum.Rollout.Observing.NodeNames;
 
 namespace Quorum.Features.Smoke;
 
@@ -33,7 +34,7 @@ internal static class CoordinationChecks
         new("no-voting-exclusions",
             DeployToClearAdvice,
             (seen, _) => seen.Coordination.Judge(voting => Of(
-                [.. RemovalMarks.OwnNames(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
+                [.. NodeNames.OwnNames(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
                 PassMessage("no exclusions", voting.Exclusions)))),
         new("no-shutdown-records",
             DeployToClearAdvice,
@@ -73,7 +74,7 @@ internal static class CoordinationChecks
     private static Finding LeftoverSettings(ClusterSettings settings, List<DisablingSetting> disabling)
     {
         const string exclude = ElasticsearchClient.ExcludedNames;
-        var drained = string.Join(',', RemovalMarks.OwnNames((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
+        var drained = string.Join(',', NodeNames.OwnNames(NodeNames.Items(settings.Given(exclude) ?? "")));
         var leftovers = disabling.ConvertAll(each => $"{each}");
         if (drained.Length > 0) leftovers.Add($"{exclude} = {drained}");
         var routing = settings.Persistent.Keys.Union(settings.Transient.Keys)

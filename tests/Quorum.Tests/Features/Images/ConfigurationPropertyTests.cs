@@ -89,7 +89,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
             var (mebibytes, (unit, shift)) = (sample.Item1 * 256, sample.Item2);
             _folder.Write("config/jvm.options", $"-Xms{mebibytes}m\n-Xmx{mebibytes << shift}{unit}");
 
-            Assert.Equal(mebibytes >= 7168, IsRefused(() => _folder.Read()));
+            Assert.Equal(mebibytes > 7168 * 3 / 4, IsRefused(() => _folder.Read()));
         });
 
     private static (TextFile, IReadOnlyList<Setting>, Findings) Read(string text)

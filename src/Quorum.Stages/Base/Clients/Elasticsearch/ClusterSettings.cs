@@ -39,7 +39,7 @@ internal sealed record ClusterSettings(
                 where node.MasterEligible
                 from setting in node.Settings
                 where IsExclusion(setting.Key)
-                from item in Exclusions.Items(setting.Value)
+                from item in NodeNames.Items(setting.Value)
                 group item by setting.Key;
             return new(
                 ApiSettingNames.Where(IsExclusion).ToDictionary(name => name, name => Given(name)!),

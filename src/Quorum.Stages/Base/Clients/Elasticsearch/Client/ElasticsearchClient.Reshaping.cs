@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Base.Clients.Elasticsearch.Client;
@@ -91,7 +92,7 @@ internal sealed partial class ElasticsearchClient
                 var scope = settings.Find(name)?.Scope ?? "persistent";
                 var isList = stored[scope]?[name] is JsonArray && text is not null;
                 body[scope] ??= new JsonObject();
-                body[scope]![name] = isList ? JsonSerializer.SerializeToNode(Exclusions.Items(text!)) : text;
+                body[scope]![name] = isList ? JsonSerializer.SerializeToNode(NodeNames.Items(text!)) : text;
             }
 
             await ChangeAsync(HttpMethod.Put, "/_cluster/settings", body, cancellation);
