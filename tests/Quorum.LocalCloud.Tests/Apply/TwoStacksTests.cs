@@ -59,11 +59,17 @@ public sealed class TwoStacksTests
         Assert.Contains("AlreadyExists: https://token.actions.githubusercontent.com", Assert.Single(refusals), StringComparison.Ordinal);
     }
 
-    /// <summary>Returns a stack's resources. Auto Scaling groups come last, because their instances need the other resources.</summary>
+    /// <summary>
+    /// Returns a stack's resources in an order in which they can be created. The VPC comes first, because it holds the rest of the network.
+    /// Auto Scaling groups come last, because their instances need the other resources.
+    /// </summary>
     private static async Task<JsonNode[]> ResourcesAsync(InfraConfig config, string stack)
     {
         var all = JsonNode.Parse(await GraphExport.ExportAsync(config, stack))!["resources"]!.AsArray().OfType<JsonNode>();
-        return [.. all.Where(each => (bool)each["custom"]!).OrderBy(each => (string?)each["type"] == "aws:autoscaling/group:Group")];
+        var ordered = all.Where(each => (bool)each["custom"]!)
+            .OrderByDescending(each => (string?)each["type"] == "aws:ec2/vpc:Vpc")
+            .ThenBy(each => (string?)each["type"] == "aws:autoscaling/group:Group");
+        return [.. ordered];
     }
 
     /// <returns>The error responses of the calls that were rejected.</returns>

@@ -4,6 +4,7 @@ using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ssm;
+using Quorum.Rollout;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Histories;
@@ -79,16 +80,25 @@ public sealed class OnCallTests : LabScenario
         var deployed = Team.Head;
         await Team.PushAsync(() => Lab.Copy.Configure(("ElasticsearchVersion", "8.17.3"), ("VolumeSize", "200")));
         await Lab.MustAsync("ProvisionInfra");
-        await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
+        await LeaveARestartRecordAsync();
 
         var smoke = await Lab.RunInJobAsync("Smoke --write-probe false");
         Assert.Contains($"deployed: {deployed[..8]}; the stack is at commit {Team.Head[..8]}", smoke.Output);
         var advice = PrintedAdvice.First(smoke.Output)!;
         advice.ApplyEdits(Lab);
-        Assert.Matches("RollService +Unchanged .* s  every slot", (await Lab.RunAsync(advice.Commands[0])).Output);
+        Assert.Matches("RollService +Changed .* s  cleared the temporary settings", (await Lab.RunAsync(advice.Commands[0])).Output);
 
+        await LeaveARestartRecordAsync();
         Assert.Contains("--skip ProvisionInfra", (await Lab.RunAsync("Smoke")).Output);
         Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal("8.17.2", slot.Version));
+
+        // An interrupted roll leaves such a record, and Smoke advises a Deploy to remove it.
+        async Task LeaveARestartRecordAsync()
+        {
+            var node = (await Lab.GetAsync("/_nodes"))["nodes"]!.AsObject().First().Key;
+            var record = $$"""{"type":"restart","reason":"{{RollRecord.ReasonPrefix}}earlier"}""";
+            await Lab.SendAsync("PUT", $"/_nodes/{node}/shutdown", record);
+        }
     }
 
     [Fact]
