@@ -31,6 +31,23 @@ public sealed class ProofGapTests
     }
 
     [Fact]
+    public async Task Reader_WhenItsNodeAndTheNextHaveStopped_AsksEachOnceAndMovesOn()
+    {
+        var clock = new ManualClock();
+        using var stop = new CancellationTokenSource();
+        using var zone = new StoppedZone(stop);
+        using var http = new HttpMessageInvoker(zone);
+        string[] hosts = ["es-a1", "es-a2", "es-b1"];
+        var nodes = hosts.Select(host => new ElasticsearchClient(http, [new($"http://{host}:9200/")], LongTimeouts.Client, clock)).ToList();
+        var writer = new ProofWriter(1, nodes, ["proof"], new(), clock);
+        writer.Replay(1, failure: null);
+
+        await new ProofReader(1, nodes, [writer], new(), clock).RunAsync(stop.Token);
+
+        Assert.Equal(hosts, zone.AskedHosts);
+    }
+
+    [Fact]
     public void Members_InOneRound_AreReadAgainOnlyFromANodeThatCountsDifferently()
     {
         var clock = new ManualClock();
@@ -43,5 +60,21 @@ public sealed class ProofGapTests
         // One node may have joined while another left.
         clock.Advance(TimeSpan.FromSeconds(1));
         Assert.True(watcher.NeedsNames(59));
+    }
+
+    /// <summary>Refuses connections to the nodes of zone a, and stops the reader at the first other request.</summary>
+    private sealed class StoppedZone(CancellationTokenSource stop) : HttpMessageHandler
+    {
+        public List<string> AskedHosts { get; } = [];
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var host = request.RequestUri!.Host;
+            AskedHosts.Add(host);
+            if (host.StartsWith("es-a", StringComparison.Ordinal)) throw new HttpRequestException(HttpRequestError.ConnectionError);
+
+            await stop.CancelAsync();
+            throw new OperationCanceledException(stop.Token);
+        }
     }
 }

@@ -88,10 +88,14 @@ internal sealed partial class ElasticsearchClient
     internal Task DeleteDocumentAsync(string index, string id, bool refresh, CancellationToken cancellation) =>
         DeleteAsync($"/{Escape(index)}/_doc/{Escape(id)}{Refresh(refresh)}", cancellation);
 
-    /// <summary>Reads from any copy.</summary>
+    /// <summary>
+    /// Reads from any copy. It does not retry, because the write proof's readers must turn to another node at once, as an application's
+    /// client does. A pause before a retry would count as a client's wait.
+    /// </summary>
     public async Task<FoundDocument> GetDocumentAsync(string index, string id, CancellationToken cancellation)
     {
-        var found = await GetAsync<JsonObject>($"/{Escape(index)}/_doc/{Escape(id)}", cancellation, default, HttpStatusCode.NotFound);
+        var call = new ElasticsearchCall(HttpMethod.Get, $"/{Escape(index)}/_doc/{Escape(id)}", MayRepeat: false);
+        var found = await SendAsync<JsonObject>(call with { Accepts = [HttpStatusCode.NotFound] }, cancellation);
         // A missing document and a missing index are both 404; only the latter has an error.
         if (found["error"] is { } error)
             throw new ElasticsearchException(
