@@ -60,7 +60,7 @@ public sealed class ShortScreenTests : LabScenario
 
         var plan = await OutputOfAsync("Plan --volume-size 200");
 
-        Assert.InRange(plan.Split('\n').Count(line => !Regex.IsMatch(line, "^(warning:|LocalUp|This cluster has|$)")), 15, 20);
+        Assert.InRange(plan.Split('\n').Count(line => !Regex.IsMatch(line, "^(warning:|LocalUp|$)")), 15, 20);
         Assert.Matches(@"(?s)more lines\ncluster/: .*\norder: .*\ntime: .*\nresources: .*\ncost: \+ 24 USD a month", plan);
         Assert.Contains("node.attr.a9x (added): on", await OutputOfAsync("Plan --verbosity verbose"));
     }
@@ -84,6 +84,20 @@ public sealed class ShortScreenTests : LabScenario
     [Fact]
     public async Task Status_At100Columns_HasTheCompleteRoles() =>
         Assert.Equal(3, (await Lab.RunAsync(["Status"], new() { Columns = 100 })).Output.AsSpan().Count("master+data"));
+
+    [Fact]
+    [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Status_OfTwoTiersWithoutMetrics_SaysOnceThatThereIsNoForecast()
+    {
+        Lab.Set("NodeGroups", """{"data":{"Roles":"master data_hot data_content ingest"},"warm":{"Roles":"data_warm"}}""");
+        await Lab.MustAsync("Deploy");
+
+        var status = await OutputOfAsync("Status");
+
+        Assert.Equal(2, status.AsSpan().Count("tier disks: "));
+        Assert.Equal(1, status.AsSpan().Count("no forecast"));
+    }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]

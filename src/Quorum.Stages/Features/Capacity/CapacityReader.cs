@@ -35,6 +35,10 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
             if (forecast.AdvisedGiB is not null)
                 _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
 
+            // Tiers usually lack a forecast for the same reason, which is news only once.
+            if (capacities.Exists(earlier => earlier.Lines[0].EndsWith(forecast.WhyUnknown, StringComparison.Ordinal)))
+                forecast = forecast with { WhyUnknown = "" };
+
             capacities.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, DescribePrice));
         }
 

@@ -5,7 +5,7 @@ namespace Quorum.Features.Capacity;
 
 /// <summary>A forecast of when a tier's disks will be full, with the recommended change.</summary>
 /// <param name="Growth">Null when the growth is not known.</param>
-/// <param name="WhyUnknown">Says why the growth is not known.</param>
+/// <param name="WhyUnknown">Says why the growth is not known. Empty if that needs no mention.</param>
 internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnknown = "")
 {
     private const int UrgentDays = 14, AdviceHorizonDays = 60, DaysPerYear = 365;
@@ -78,7 +78,7 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
     private string DescribeForecast(int? days)
     {
         if (days == 0) return "; over the low watermark";
-        if (Growth is null) return $"; no forecast: {WhyUnknown}";
+        if (Growth is null) return WhyUnknown is "" ? "" : $"; no forecast: {WhyUnknown}";
         if (!Grows) return ", not growing";
 
         return $", +{Percent(Growth.BytesPerDay):0.0} % a day; reaches the low watermark{DescribeDays(days)}";

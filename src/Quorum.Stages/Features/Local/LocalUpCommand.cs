@@ -66,6 +66,7 @@ internal sealed record LocalUpCommand : Command
         [
             ("Endpoint", localSettings.LocalEndpoint),
             ("Pid", $"{health.Pid}"),
+            ("LocalRuntime", requested.LocalRuntime),
             ("Runtime", health.Runtime),
             ("Why", health.RuntimeReason),
         ];

@@ -23,32 +23,25 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
     /// <returns>Empty when the repositories could not be read.</returns>
     public static List<SnapshotAge> Of(SmokeObservation seen, SnapshotPlan plan)
     {
-        if (seen.Repositories.Value is not { } registered || seen.Snapshots.Value is null) return [];
+        if (seen.Repositories.Value is null || seen.Snapshots.Value is null) return [];
 
-        // Check the snapshot repository named "quorum". If it does not exist, check the other writable repositories except the backup,
-        // because a program that uses Quorum as a library can choose another name.
-        var writableNames = registered.Where(each => each.Settings.GetValueOrDefault("readonly") != "true").Select(each => each.Name);
-        var others = writableNames.Except([RepositoryGoal.BackupName]).ToList();
-        var primaryNames = others is [] || others.Contains(RepositoryGoal.DefaultName) ? [RepositoryGoal.DefaultName] : others;
-
-        List<SnapshotAge> ages = [Of(seen, primaryNames, plan.Primary)];
-        if (plan.Bucket is not null) ages.Add(Of(seen, [RepositoryGoal.BackupName], plan.Backup));
+        List<SnapshotAge> ages = [Of(seen, RepositoryGoal.DefaultName, plan.Primary)];
+        if (plan.Bucket is not null) ages.Add(Of(seen, RepositoryGoal.BackupName, plan.Backup));
         return ages;
     }
 
     public string Describe(DateTimeOffset now) => SavedUntil is { } startedAt
         ? $"the newest complete snapshot in repository {Repository} is {Durations.Text(now - startedAt)} old"
-            + $"{(IsInTime ? "" : ", which is older than the schedule allows")}; a restore would lose later writes"
+            + (IsInTime ? "" : ", which is older than the schedule allows; a restore would lose later writes")
         : Text;
 
-    private static SnapshotAge Of(SmokeObservation seen, List<string> repositories, SnapshotSchedule schedule)
+    private static SnapshotAge Of(SmokeObservation seen, string name, SnapshotSchedule schedule)
     {
-        var name = Words.List(repositories);
-        if (seen.Repositories.Value!.All(each => !repositories.Contains(each.Name)))
+        if (seen.Repositories.Value!.All(each => each.Name != name))
             return new(name, false, $"repository {name} is not registered");
         if (seen.RepositoryErrors.TryGetValue(name, out var why)) return new(name, false, $"repository {name} cannot be read: {why}");
 
-        var snapshots = seen.Snapshots.Value!.Where(snapshot => repositories.Contains(snapshot.Repository)).ToList();
+        var snapshots = seen.Snapshots.Value!.Where(snapshot => snapshot.Repository == name).ToList();
         var newest = seen.Shards.Value is null
             ? snapshots.Where(FullSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
             : FullSnapshots.Newest(snapshots, seen.Shards.Value.Select(copy => copy.Index));

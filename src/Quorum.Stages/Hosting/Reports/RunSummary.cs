@@ -41,15 +41,20 @@ internal static class RunSummary
         if (hasReport) console.Say($"Details: artifacts/{HtmlReport.FileName}");
     }
 
+    /// <summary>
+    /// Says that the nodes are simulated when that is news: the user did not ask for it, and either the embedded AWS has just started, or
+    /// there is advice on how to get real nodes.
+    /// </summary>
     private static void WriteRuntime(IAnsiConsole console, IReadOnlyList<StageOutcome> stages, Redaction redaction)
     {
         var simulated = stages.FirstOrDefault(stage => stage.Facts.Any(fact => fact is { Key: "Runtime", Value: "simulated" }));
-        if (simulated is null) return;
+        if (simulated is null or { Result: StageResult.Unchanged, Next: [] }) return;
+        if (simulated.Facts.Any(fact => fact is { Key: "LocalRuntime", Value: "simulated" })) return;
 
         var nodesAndReason = simulated.Facts.FirstOrDefault(fact => fact.Key == "Why").Value ?? "simulated nodes";
         console.Say($"This cluster has {redaction.Apply(nodesAndReason).TrimEnd('.')}.");
 
-        // The hint is news only when the embedded AWS starts. If Docker is already running, other advice explains how to get real nodes.
+        // If Docker is already running, other advice explains how to get real nodes.
         if (simulated is { Result: StageResult.Changed, Next: [] })
             console.Say("With a Docker engine, a new cluster runs real Elasticsearch.");
     }

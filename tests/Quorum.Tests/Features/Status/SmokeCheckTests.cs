@@ -118,21 +118,21 @@ public sealed class SmokeCheckTests
         new("an expired certificate", "tls-expiry", "http.p12 expired 2026-11-23", s => Certificate(s, -1)),
         new("a certificate that expires soon", "tls-expiry", "http.p12 expires 2026-12-06", s => Certificate(s, 12)),
         new("no certificate told", "tls-expiry", "no node reported", s => s with { Certificates = Reading.List<CertificateInfo>() }),
-        new("a snapshot 3 days old", "snapshot-age", "s3/old is 72 h old, but the limit is 26 h", s => s with
+        new("a snapshot 3 days old", "snapshot-age", "quorum/old is 72 h old, but the limit is 26 h", s => s with
         {
             Snapshots = Reading.List<SnapshotInfo>(
-                new("s3", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
-                new("s3", "new", "FAILED", Healthy.Now)),
+                new("quorum", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
+                new("quorum", "new", "FAILED", Healthy.Now)),
         }),
-        new("no good snapshot", "snapshot-age", "no successful snapshot in repository s3",
-            s => s with { Snapshots = Reading.List(new SnapshotInfo("s3", "new", "PARTIAL", Healthy.Now)) }),
-        new("only an empty snapshot", "snapshot-age", "no successful snapshot in repository s3 contains the entire cluster",
-            s => s with { Snapshots = Reading.List(new SnapshotInfo("s3", "empty", "SUCCESS", Healthy.Now)) }),
+        new("no good snapshot", "snapshot-age", "no successful snapshot in repository quorum",
+            s => s with { Snapshots = Reading.List(new SnapshotInfo("quorum", "new", "PARTIAL", Healthy.Now)) }),
+        new("only an empty snapshot", "snapshot-age", "no successful snapshot in repository quorum contains the entire cluster",
+            s => s with { Snapshots = Reading.List(new SnapshotInfo("quorum", "empty", "SUCCESS", Healthy.Now)) }),
         new("a fresh snapshot of another index", "snapshot-age", "but the limit is 26 h; no newer snapshot contains", s => s with
         {
             Snapshots = Reading.List<SnapshotInfo>(
-                new("s3", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
-                new("s3", "orders-1", "SUCCESS", Healthy.Now) { Policy = "orders", Indices = ["orders"] }),
+                new("quorum", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
+                new("quorum", "orders-1", "SUCCESS", Healthy.Now) { Policy = "orders", Indices = ["orders"] }),
         }),
         new("no repository", "snapshot-age", "no snapshot repository", s => s with { Repositories = Reading.List<SnapshotRepository>() }),
         new(

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Base.Running.Display;
+using Quorum.Features.Smoke;
 using Quorum.Features.Status;
 using Quorum.Foundation;
 using Quorum.Hosting.Reports;
@@ -46,6 +47,33 @@ public sealed class TerminalTests : IDisposable
                 "Details: artifacts/report.html",
             ],
             _output.ToString().TrimEnd().ReplaceLineEndings("\n").Split('\n'));
+    }
+
+    [Theory]
+    [InlineData("auto", true, false, true)]
+    [InlineData("auto", false, true, true)]
+    [InlineData("auto", false, false, false)]
+    [InlineData("simulated", true, false, false)]
+    public void Summary_OnSimulatedNodes_SaysSoOnlyWhenThatIsNews(string requested, bool hasStarted, bool hasAdvice, bool isNews)
+    {
+        (string, string)[] facts = [("LocalRuntime", requested), ("Runtime", "simulated"), ("Why", "simulated nodes: no engine")];
+        var localUp = hasStarted ? StageOutcome.Changed("LocalUp", "started", facts) : StageOutcome.Unchanged("LocalUp", "running", facts);
+        if (hasAdvice) localUp = localUp with { Next = "start Docker" };
+
+        RunSummary.WriteEnd(Terminal.Create(_output, redirected: true, _ => null), new RunSubject(), [localUp], hasReport: false);
+
+        Assert.Equal(isNews, _output.ToString().Contains("This cluster has simulated nodes: no engine.", StringComparison.Ordinal));
+        Assert.Equal(isNews && !hasAdvice, _output.ToString().Contains("With a Docker engine", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true, " old")]
+    [InlineData(false, " old, which is older than the schedule allows; a restore would lose later writes")]
+    public void SnapshotAge_OnlyWhenLate_WarnsOfLostWrites(bool isInTime, string ending)
+    {
+        var age = new SnapshotAge("quorum", isInTime, "") { SavedUntil = DateTimeOffset.UnixEpoch };
+
+        Assert.EndsWith(ending, age.Describe(DateTimeOffset.UnixEpoch.AddHours(3)), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -38,9 +38,9 @@ internal static class Healthy
         Shards = Reading.List(Copy(true, "a"), Copy(false, "b")),
         PendingTasks = Reading.List(new PendingTask("x", TimeSpan.FromSeconds(1))),
         HealthReport = Report(("disk", HealthStatus.Green), ("slm", HealthStatus.Unknown)),
-        Repositories = Reading.List(new SnapshotRepository("s3", "s3", new Dictionary<string, string>())),
+        Repositories = Reading.List(new SnapshotRepository("quorum", "s3", new Dictionary<string, string>())),
         Snapshots = Reading.List(
-            new SnapshotInfo("s3", "nightly-1", "SUCCESS", Now.AddHours(-3)) { Policy = "quorum-nightly" }),
+            new SnapshotInfo("quorum", "nightly-1", "SUCCESS", Now.AddHours(-3)) { Policy = "quorum-nightly" }),
         Certificates = Reading.List(new CertificateInfo("10.0.1.5:9200 http.p12", true, Now.AddDays(300))),
     };
 
