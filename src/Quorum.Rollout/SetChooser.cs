@@ -61,6 +61,8 @@ internal static class SetChooser
         Finding? firstBlock = null;
         SetChoice? firstCut = null;
         // The elected master's zone is the last one: each restart of a master is an election.
+        // The master is not excluded from voting before its stop. That would shorten the pause of writes from 0.7 s to 0.4 s, but
+        // Elasticsearch keeps the number of voters odd, so one of three nodes would be a single point of failure for up to 0.9 s.
         var (zones, last) = (view.Goal.Zones.Length, view.Cluster.ElectedMaster is >= 0 and var elected ? view.Goal.ZoneOf(elected) : -1);
         for (var after = 1; after <= zones; after++)
         {

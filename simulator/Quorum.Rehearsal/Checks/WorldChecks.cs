@@ -14,6 +14,28 @@ namespace Quorum.Rehearsal.Checks;
 /// The promises, looked up in the models themselves and by code that shares nothing with the roll's rules. A fault excuses what follows
 /// from it only as long as nobody can have noticed it.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><c>copy-outside-set</c>, <c>one-zone</c>, <c>keeps-shards</c>, <c>graceful-stop</c>, <c>voters</c>, <c>voters-whole</c>,
+/// <c>leftovers</c>, <c>disk</c>, <c>snapshot</c>: no slot is stopped when the matching rule forbids it.</item>
+/// <item><c>shard-lost</c>, <c>acknowledged-writes</c>, <c>own-data</c>, <c>downgrade</c>: the architecture's invariants about data hold,
+/// and every copy ends with every acknowledged write. A wrong data path spreads to no second slot.</item>
+/// <item><c>proof</c>, <c>recovered-first</c>, <c>start-over-stopping</c>, <c>stopped-before-its-end</c>, <c>drained</c>,
+/// <c>one-zone-drained</c>: each step waits for the one before it: the write proof, the recovery of all copies, the end of the previous
+/// task, and a minute for the load balancer to drain one zone. A rollback need not wait for a copy that a forgotten setting keeps
+/// away.</item>
+/// <item><c>fenced</c>, <c>not-twice</c>, <c>replaced-once</c>, <c>cancel-only-moves</c>: only the lock's holder stops a slot or an
+/// instance, and only once. It cancels only relocations that are still in progress.</item>
+/// <item><c>one-outcome</c>, <c>right-blame</c>: the reported outcome and cause are true, and every halt has a next step.</item>
+/// <item><c>gets-done</c>, <c>in-time</c>, <c>no-vain-wait</c>, <c>bounded-calls</c>: without faults, no wait times out and no setting is
+/// blamed. No run waits 15 min for a copy that no node may take. The roll idles for at most 4 min, needs only the canary and one set per
+/// zone unless the version changes, and makes at most 4,000 calls plus 4 per second.</item>
+/// <item><c>nothing-left</c>, <c>green-again</c>, <c>one-cluster</c>: no record, setting or lock remains, and the cluster returns to green
+/// and never splits.</item>
+/// <item><c>emptied-first</c>, <c>only-copy</c>, <c>no-vote</c>, <c>three-voters</c>, <c>one-master</c>, <c>theirs-stays</c>,
+/// <c>refused-first</c>: a reshaping keeps its order of steps and its rules, and a refused one drains, excludes and removes nothing.</item>
+/// </list>
+/// </remarks>
 internal sealed partial class WorldChecks
 {
     /// <summary>How long a loss can go unnoticed: silence of a peer (30 s), a stale or slow read, a call in flight.</summary>

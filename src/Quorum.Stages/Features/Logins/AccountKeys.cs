@@ -11,7 +11,10 @@ namespace Quorum.Features.Logins;
 /// Creates, updates and invalidates the API keys of logins. Each API key has the permissions of its login, and is replaced when the login's
 /// password is rotated. If a run is interrupted, the next run completes the changes.
 /// </summary>
-/// <remarks>The superuser owns all these keys, so that applications need no privilege to create API keys.</remarks>
+/// <remarks>
+/// The superuser owns all these keys, because only a key's owner can change its permissions. A login that owned its key would need a
+/// privilege that also lets it create more keys.
+/// </remarks>
 internal sealed class AccountKeys(SecretStore store, SecretNames names, ElasticsearchClient superuser, IClock clock)
 {
     private const string MissingKeyProblem = "is missing from the cluster";

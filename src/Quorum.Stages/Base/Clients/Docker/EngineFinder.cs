@@ -61,6 +61,8 @@ internal sealed class EngineFinder(string? host = null)
         try
         {
             endpoint = DockerEndpoint.Read(_host, RunEnvironment.Get);
+
+            // This is Testcontainers' fork of Docker.DotNet, because the original can hang for ever on a truncated progress message.
             client = new DockerClientBuilder().WithEndpoint(endpoint.Address).WithAuthProvider(new LoopbackPush(endpoint.Tls)).Build();
         }
         catch (Exception error) when (_host.Length == 0)

@@ -36,7 +36,7 @@ internal static class RollPolicies
 
     /// <summary>
     /// Two failed health checks, ten seconds apart, and the 30 to 40 seconds for which a network load balancer has been seen to go on
-    /// sending connections to a target that it calls unhealthy. The rest is for clocks.
+    /// sending connections to a target that it calls unhealthy. The rest is for clocks. Deregistering the target would take longer.
     /// </summary>
     private static readonly TimeSpan BalancerDrain = TimeSpan.FromSeconds(65);
 
