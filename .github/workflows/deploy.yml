@@ -3,7 +3,9 @@
 name: deploy
 on:
   push:
+    # Documentation is not deployed. GitHub allows either paths or paths-ignore here, but not both.
     branches: [main]
+    paths-ignore: [README.md, docs/**]
   workflow_dispatch:
     inputs:
       refresh-instances:

@@ -33,6 +33,7 @@ internal sealed class PlayedRepository : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly GitHubSyntax _syntax;
     private readonly List<PlayedJob> _jobs = [];
+    private readonly Dictionary<string, string> _lastPushByWorkflow = [];
     private string _commit = "", _without = "", _workflow = "", _files = ProcessRun.Repository;
 
     // What all machines see: the repository, the stacks, and what the doubles were asked.
@@ -125,9 +126,27 @@ internal sealed class PlayedRepository : IDisposable
         _folder.Write("calls", "");
         _commit = (await GitAsync("--git-dir", Origin, "rev-parse", "main")).Trim();
         var file = _syntax.Read(Path.Combine(_files, ".github/workflows", workflow));
+        if (!await PassesPathFilterAsync(workflow)) return [];
+
         var given = EventName == "workflow_dispatch" ? Dispatched(file, inputs ?? []) : inputs ?? [];
         await PlayAsync(file, new("", given, Secrets, null, Name, _commit));
         return [.. _jobs];
+    }
+
+    /// <summary>
+    /// A push has the commits since this workflow was last played. Without any, the play stands for the push that brought all files.
+    /// GitHub does not apply path filters to tags.
+    /// </summary>
+    private async Task<bool> PassesPathFilterAsync(string workflow)
+    {
+        var before = _lastPushByWorkflow.GetValueOrDefault(workflow, _commit);
+        _lastPushByWorkflow[workflow] = _commit;
+        if (EventName is not ("push" or "pull_request") || Ref.StartsWith("refs/tags/", StringComparison.Ordinal)) return true;
+
+        string[] listing = before == _commit ? ["ls-tree", "-r", "--name-only", _commit] : ["diff", "--name-only", before, _commit];
+        var files = (await GitAsync(["--git-dir", Origin, .. listing])).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var triggers = Yaml.Parse(await File.ReadAllTextAsync(Path.Combine(_files, ".github/workflows", workflow)))["on"];
+        return PathFilter.Starts(triggers[EventName], files);
     }
 
     /// <summary>GitHub refuses an input that the workflow does not declare, and adds the defaults of the others.</summary>

@@ -39,6 +39,26 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
                 $"{profile}'s ImagePlatform is not the one of {job.Runner}: with a RUN in the Dockerfile, its image cannot be built there (deploy.yml, runner)");
     }
 
+    [Theory]
+    [InlineData("echo more >>README.md; echo more >>docs/README.md", false)]
+    [InlineData("true", false)]
+    [InlineData("echo more >>docs/README.md; echo notes >images/elasticsearch/README.md", true)]
+    public async Task PushToMain_OfOnlyDocumentation_StartsNoJobButAManualRunDeploys(string edit, bool starts)
+    {
+        SetUp("staging");
+        await _repository.PlayAsync("deploy.yml", without: "test");
+        using var desk = await _repository.DeskAsync();
+        const string commit = "git add -A -- ':!build.sh'\ngit -c user.name=t -c user.email=t@example.org commit -qm edit --allow-empty";
+        await desk.RunAsync($"{edit}\n{commit}\ngit push -q", []);
+
+        var jobs = await _repository.PlayAsync("deploy.yml", without: "test");
+        _repository.EventName = "workflow_dispatch";
+        await _repository.PlayAsync("deploy.yml");
+
+        Assert.Equal(starts, jobs.Count > 0);
+        Assert.Contains(_repository.Calls, call => call.StartsWith("Deploy --profile staging", StringComparison.Ordinal));
+    }
+
     private static bool Fits(string runner, string profile) => TestInput.Read($"--profile {profile}").Items("ImagePlatform")
         .Contains(runner.EndsWith("-arm", StringComparison.Ordinal) ? "linux/arm64" : "linux/amd64");
 

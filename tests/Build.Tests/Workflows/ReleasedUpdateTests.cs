@@ -110,6 +110,43 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.Equal(text.ReplaceLineEndings("\r\n"), text);
     }
 
+    [Theory]
+    [InlineData("", "branches: [\"master\"]")]
+    [InlineData("", "branches:\n      - master")]
+    [InlineData("ops/", "branches: [master] # ours")]
+    public void Workflow_OfAnotherBranch_StopsDeployingDocumentationWithoutAConflict(string folder, string branches)
+    {
+        var update = PrepareUpdate("ed2be22d", $"top/{folder}");
+        if (folder != "") Directory.Move(_folder.At($"top/{folder}.git"), _folder.At("top/.git"));
+        foreach (var edit in new CallerWorkflows(_folder.At($"top/{folder}")).Edits(newTemplate: null)) edit.Apply();
+        var deploy = Directory.GetFiles(_folder.At("top/.github/workflows"), "*deploy.yml").Single();
+        File.WriteAllText(deploy, File.ReadAllText(deploy).Replace("branches: [main]", branches));
+
+        Assert.Empty(update.Run(dryRun: false).Facts);
+
+        var push = Yaml.Parse(File.ReadAllText(deploy))["on"]["push"];
+        Assert.Equal("master", Assert.Single(push["branches"].Items).Text);
+        Assert.False(PathFilter.Starts(push, $"{folder}README.md", $"{folder}docs/on-call.md"));
+        Assert.True(PathFilter.Starts(push, $"{folder}cluster/users.yml"));
+    }
+
+    /// <summary>A clean merge would give the event two path filters, and GitHub would refuse the whole file.</summary>
+    [Theory]
+    [InlineData("paths: [images/**]\n    branches: [main]")]
+    [InlineData("branches: [main]\n    paths: [images/**]")]
+    [InlineData("paths-ignore: [notes/**]\n    branches: [main]")]
+    [InlineData("branches: [main]\n    tags: [v*]\n    paths:\n      - images/**")]
+    public void Workflow_WithAPathFilterOfItsOwn_NeverGetsASecond(string filters)
+    {
+        var update = PrepareUpdate("ed2be22d");
+        _folder.Write(DeployFile, File.ReadAllText(_folder.At(DeployFile)).Replace("branches: [main]", filters));
+
+        var outcome = update.Run(dryRun: false);
+
+        Assert.Contains($"  push:\n    {filters}\n  workflow_dispatch:", File.ReadAllText(_folder.At(DeployFile)));
+        Assert.Contains("Resolve the marked lines in .github/workflows/deploy.yml.merge", Assert.Single(outcome.Facts).Value);
+    }
+
     /// <summary>
     /// Applying Quorum's changes would make the workflow invalid: in the first case because of conflict markers, and in the second because
     /// the pinned tag lacks the new inputs.

@@ -158,6 +158,28 @@ public sealed class UpdateTests : IDisposable
         Assert.Equal(("", StageResult.Unchanged), (OutdatedWarning(), _update.Run(dryRun: false).Result));
     }
 
+    [Theory]
+    [InlineData("paths-ignore: [README.md, docs/**]")]
+    [InlineData("paths-ignore:\n      - README.md # ours\n\n      # and\n      - 'docs/**'")]
+    [InlineData("paths-ignore:\n    - README.md\n    - docs/**")]
+    [InlineData("paths-ignore: [\n      README.md, docs/**\n    ]")]
+    public async Task Workflow_MovedFromASubfolder_DeploysOnlyThatFolderWithoutItsDocumentation(string filter)
+    {
+        await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
+        Write(DeployFile, Read(DeployFile).Replace("paths-ignore: [README.md, docs/**]", filter));
+
+        foreach (var edit in new CallerWorkflows(PathOf("")).Edits(newTemplate: null)) edit.Apply();
+
+        string[] deployed = ["ops/search/cluster/users.yml", "ops/search/images/elasticsearch/README.md"];
+        string[] others = ["ops/search/README.md", "ops/search/docs/on-call.md", "README.md", "shop/Program.cs"];
+        var push = TriggersOf("deploy.yml")["push"];
+        Assert.Equal(deployed, deployed.Concat(others).Where(file => PathFilter.Starts(push, file)));
+        Assert.Equal("main", Assert.Single(push["branches"].Items).Text);
+        Assert.True(PathFilter.Starts(TriggersOf("plan.yml")["pull_request"], "ops/search/README.md"));
+
+        Yaml TriggersOf(string name) => Yaml.Parse(File.ReadAllText(_folder.At($"top/.github/workflows/ops-search-{name}")))["on"];
+    }
+
     [Fact]
     public async Task Update_InASubfolder_GivesEachCallOnlyItsInputsAndTheNewCommit()
     {

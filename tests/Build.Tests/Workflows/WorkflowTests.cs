@@ -109,6 +109,21 @@ public sealed partial class WorkflowTests
         Assert.Contains("build Test", Files[Assert.Single(job.Runs)].Split('\n'));
     }
 
+    [Theory]
+    [InlineData("README.md docs/guides/image.md", false)]
+    [InlineData("README.md cluster/users.yml", true)]
+    [InlineData("images/elasticsearch/README.md", true)]
+    [InlineData("images/elasticsearch/config/docs/words.txt", true)]
+    public void Push_OfOnlyDocumentation_StartsNoDeploymentButItsPullRequestIsChecked(string files, bool deploys)
+    {
+        Assert.Equal(deploys, Starts("deploy.yml", "push"));
+        Assert.True(Starts("ci.yml", "pull_request"));
+        Assert.True(Starts("plan.yml", "pull_request"));
+
+        bool Starts(string workflow, string trigger) =>
+            PathFilter.Starts(Workflows.Single(file => file.Name == workflow).Root["on"][trigger], files.Split(' '));
+    }
+
     [Fact]
     public void Checks_OfEveryPullRequest_AlsoRunInAMergeQueue()
     {

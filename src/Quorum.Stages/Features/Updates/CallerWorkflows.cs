@@ -169,17 +169,16 @@ internal sealed partial class CallerWorkflows
     {
         if (YamlSyntax.FirstError(text) is { Line: var line }) return WarnUnreadable(line);
 
-        var yaml = new YamlStream();
+        YamlMappingNode jobs;
         try
         {
-            yaml.Load(new StringReader(text));
+            jobs = Child(RootOf(text), "jobs") as YamlMappingNode ?? [];
         }
         catch (YamlException error)
         {
             return WarnUnreadable(error.Start.Line);
         }
 
-        var jobs = Child(yaml.Documents.FirstOrDefault()?.RootNode, "jobs") as YamlMappingNode ?? [];
         var calls = new List<Call>();
         foreach (var (name, body) in jobs.Children)
         {
@@ -248,10 +247,12 @@ internal sealed partial class CallerWorkflows
         if (!TemplateVersion.Files.TryGetValue(template, out var oldText) || CallsForThisCluster(file, text) is not [var call, ..])
             return text;
 
+        // Git reports a conflict even for changes on neighbouring lines, so all three versions get the team's branches.
         var teamText = text.ReplaceLineEndings("\n");
+        var branches = PushBranches().Match(teamText) is { Success: true } filter ? filter.Value : DefaultBranch.MainBranchTrigger;
         var (merged, isClean) = oldText == newText
             ? (teamText, true)
-            : TextMerge.Merge(name, RenderTemplate(file, oldText, call), RenderTemplate(file, newText, call), teamText);
+            : TextMerge.Merge(name, RenderTemplate(file, oldText, call, branches), RenderTemplate(file, newText, call, branches), teamText);
         merged = merged == teamText ? text : merged.ReplaceLineEndings(text.Contains('\r', StringComparison.Ordinal) ? "\r\n" : "\n");
 
         // GitHub rejects an entire workflow file if it passes an input that the called commit does not define.
@@ -273,9 +274,10 @@ internal sealed partial class CallerWorkflows
             + $"and resolve any conflict markers. Then move the file over the original.";
 
     /// <summary>Returns a template workflow as it would appear in this repository if the team had not edited it.</summary>
-    private string RenderTemplate(string file, string template, Call call)
+    private string RenderTemplate(string file, string template, Call call, string branches)
     {
         var text = template
+            .Replace(DefaultBranch.MainBranchTrigger, branches, StringComparison.Ordinal)
             .Replace($"uses: {TemplateLock.RepositoryPlaceholder}/", $"uses: {call.Repository}/", StringComparison.Ordinal)
             .Replace($".yml@{TemplateLock.CommitPlaceholder}", $".yml@{call.Commit}", StringComparison.Ordinal);
         return _repositoryRoot == _clusterRoot ? text : ForRepositoryRoot(Calls(file, text).Aggregate(text, WithFolder));
@@ -309,11 +311,26 @@ internal sealed partial class CallerWorkflows
     /// </summary>
     private string ForRepositoryRoot(string text)
     {
+        var triggers = Child(RootOf(text), "on");
         text = NameOrGroup().Replace(text, name => $"{name.Value}{ClusterPrefix}");
-        if (text.Contains("paths", StringComparison.Ordinal)) return text;
+        return ChangeTrigger().Replace(text, trigger => WithFolderFilter(trigger, Child(triggers, trigger.Groups["event"].Value)));
+    }
 
-        var pattern = JsonSerializer.Serialize($"{_folder}/**");
-        return ChangeTrigger().Replace(text, trigger => $"{trigger.Value}    paths: [{pattern}]\n");
+    /// <summary>GitHub refuses <c>paths</c> beside <c>paths-ignore</c>, so the ignored paths become exceptions to the folder.</summary>
+    private string WithFolderFilter(Match trigger, YamlNode? filters)
+    {
+        if (Child(filters, "paths") is not null) return trigger.Value;
+
+        var ignored = Child(filters, "paths-ignore")?.AllNodes.OfType<YamlScalarNode>() ?? [];
+        var patterns = JsonSerializer.Serialize(ignored.Select(path => $"!{_folder}/{path}").Prepend($"{_folder}/**"));
+        return $"  {trigger.Groups["event"]}:\n    paths: {patterns}\n{string.Concat(trigger.Groups["kept"].Captures)}";
+    }
+
+    private static YamlNode? RootOf(string text)
+    {
+        var yaml = new YamlStream();
+        yaml.Load(new StringReader(text));
+        return yaml.Documents.FirstOrDefault()?.RootNode;
     }
 
     private static YamlNode? Child(YamlNode? node, string key) =>
@@ -333,8 +350,13 @@ internal sealed partial class CallerWorkflows
     [GeneratedRegex(@"(?m)^(name|  group): (?=\w)")]
     private static partial Regex NameOrGroup();
 
-    [GeneratedRegex(@"(?m)^  (push|pull_request):\n(?=    \w|\n|  \w)")]
+    // The group "kept" has each line of the event that is not part of its paths-ignore.
+    [GeneratedRegex(@"(?m)^  (?<event>push|pull_request):\n(?=    [\w#]|\n|  \w)"
+        + @"(    paths-ignore:.*\n(( *(#.*)?\n)*    [ \]-].*\n)*|(?<kept>(    .*| *(#.*)?)\n))*")]
     private static partial Regex ChangeTrigger();
+
+    [GeneratedRegex(@"(?<=\n  push:\n(    .*\n)*    )branches:.*(\n +- .*)*")]
+    private static partial Regex PushBranches();
 
     /// <summary>A job that calls one of Quorum's workflows.</summary>
     /// <param name="UsesMatch">The job's <c>uses</c> in the file's text.</param>
