@@ -43,6 +43,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         ], pulumi.Calls);
         var place = $"{Path.Combine(pulumi.Root, "infra")} file:///state";
         Assert.Equal([place, $"{place} true"], pulumi.Surroundings.Order(StringComparer.Ordinal));
+        Assert.All(pulumi.StackCalls, call => Assert.Equal("false", call.Variables.GetValueOrDefault("RunAnalyzers")));
         Assert.Contains(progress, item => item is { Item: "private-a", State: "create" });
     }
 

@@ -29,6 +29,8 @@ internal sealed class PulumiSession(QuorumSettings settings)
                 // A clean checkout has no stack file to specify how the state is encrypted, so let Pulumi read that from the state.
                 ["PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER"] = "true",
                 ["AWS_REGION"] = settings.Region,
+                // Pulumi compiles infra/ for each preview and update, and the analyzers would take most of that time.
+                ["RunAnalyzers"] = "false",
             },
         };
         if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
