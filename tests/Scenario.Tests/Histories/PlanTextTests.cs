@@ -48,6 +48,24 @@ public sealed class PlanTextTests
         Assert.Contains($": Deploy would restart 3 slots\n  restart es-a1, es-b1, es-c1: {why}\n", output);
     }
 
+    [Theory]
+    [InlineData("Plan")]
+    [InlineData(PlanSince)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Plan_OfANewDynamicNodeSetting_SaysHowToAvoidTheRestart(string command)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed);
+        await SavePlanAsync(lab);
+        lab.SetNodeSetting("http.max_content_length: 50mb");
+        var staticOnly = await lab.MustAsync(command);
+        lab.SetNodeSetting("search.max_buckets: 70000");
+
+        var plan = await lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { IsPlainLog = true });
+
+        Assert.DoesNotContain("without a restart", staticOnly.Output);
+        Assert.Matches(@"(?m)^note: cluster/settings.json can apply search.max_buckets without a restart\b", plan.Output);
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Plan_OfAnOlderCommit_ReportsThatItRevertsCommits()

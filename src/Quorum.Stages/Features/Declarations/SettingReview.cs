@@ -59,6 +59,16 @@ internal sealed class SettingReview(SourceFile file, Version version)
         }
     }
 
+    /// <summary>Returns whether a setting of <c>elasticsearch.yml</c> is known to be dynamic, and would pass this review.</summary>
+    public static bool CanDeclare(string name, string value, Version version)
+    {
+        // A node fills in ${NAME} only in its own file.
+        if (ChangeableSettings.For(version).Find(name) is null || value.Contains("${", StringComparison.Ordinal)) return false;
+
+        var file = new SourceFile(new("", ""), new());
+        return new SettingReview(file, version).Read(new() { [name] = value }).Any() && !file.IsRefused;
+    }
+
     private static bool IsOneOf(string patterns, string name) =>
         patterns.Split(' ').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
 

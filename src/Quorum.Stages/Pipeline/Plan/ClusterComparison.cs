@@ -60,6 +60,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings,
         ];
 
+        var restartNote = checkout.RestartNote(roll.Restarts is [] ? null : next.Record.History.ManifestOf(next.Record.Deployed.Nodes));
         var resourceChanges = await DiffOfAsync(infra, guarded.StackPlanAsync());
         return new(infra, image, infra.Render(resourceChanges), checklist + roll.Text, declared.Text)
         {
@@ -83,7 +84,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             OtherEffects = [.. expiries.Effects(changesDeclarations: declared.HasChanges)],
             Differences = [.. next.Changes().Union(RestartCause.Of(next))],
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
-            Notes = [.. declared.Notes, .. roll.Notes, .. tagNotes, .. OptionNotes.WhyKibanaIsRemoved(next)],
+            Notes = [.. declared.Notes, .. roll.Notes, .. restartNote, .. tagNotes, .. OptionNotes.WhyKibanaIsRemoved(next)],
             ComparisonNote = guarded.SkippedGuards is [] ? null : $"Not checked: {string.Join("; ", guarded.SkippedGuardLines)}.",
         };
     }

@@ -20,6 +20,7 @@ namespace Quorum.Pipeline.Plan;
 internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout checkout, EarlierCluster before)
 {
     private readonly KeptPlan _earlier = before.Plan;
+    private readonly Manifest? _earlierManifest = before.Plan.Manifest is { } stored ? Manifest.FromStored(stored) : null;
 
     public async Task<PlanFacts> ReadAsync(CancellationToken cancellation)
     {
@@ -63,7 +64,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             ],
             Problems = AllGuards.Problems(
                 new(settings, before, currentPlan, stack, finalSettings) { MissingPinError = checkout.Image.MissingPinError }),
-            Notes = [.. declared.Notes],
+            Notes = [.. declared.Notes, .. checkout.RestartNote(restarts is [] ? null : _earlierManifest)],
             ComparisonNote = ComparisonNote(),
             Differences = DifferencesTo(currentPlan),
         };
@@ -71,9 +72,9 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
 
     private IReadOnlyList<string> DifferencesTo(KeptPlan currentPlan)
     {
-        if (_earlier.Manifest is null) return [];
+        if (_earlierManifest is not { } earlier) return [];
 
-        var (earlier, next) = (Manifest.FromStored(_earlier.Manifest), Manifest.FromStored(currentPlan.Manifest!));
+        var next = Manifest.FromStored(currentPlan.Manifest!);
         var cause = currentPlan.Tag == _earlier.Tag ? [] : RestartCause.ExplainNewImage(earlier, next, _earlier.Release);
         return StageException.Few([.. earlier.Describe(next, new ChangeText(settings, _earlier.Commit).Describe), .. cause]);
     }

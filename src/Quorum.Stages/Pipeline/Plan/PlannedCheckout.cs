@@ -1,15 +1,18 @@
 using System.Text.Json;
 using Quorum.Base.Clients.Git;
 using Quorum.Base.Clients.Pricing;
+using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Stack.Costs;
 using Quorum.Base.Stack.Graph;
+using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Rollout;
 
 namespace Quorum.Pipeline.Plan;
 
@@ -47,6 +50,19 @@ internal sealed class PlannedCheckout(StageContext context)
     }
 
     public string WithWarnings(string image) => string.Join("\n  ", ImageWarnings.Prepend(image));
+
+    /// <summary>Returns a note if the checkout adds settings to <c>elasticsearch.yml</c> that need no restart in <c>cluster/</c>.</summary>
+    /// <param name="deployed">What the nodes have now, or null if that is not known or no node restarts.</param>
+    public string[] RestartNote(Manifest? deployed)
+    {
+        var version = ElasticsearchVersion.Parse(Settings.ElasticsearchVersion);
+        var names = Words.List(
+            from setting in DeclarationsReader.NodeSettings(Settings)
+            where deployed is not null && deployed[new(ItemKind.NodeSetting, setting.Key)] is null
+            where SettingReview.CanDeclare(setting.Key, setting.Value, new(version.Major, version.Minor, version.Patch))
+            select setting.Key);
+        return names == "" ? [] : [$"note: cluster/settings.json can apply {names} without a restart, unlike elasticsearch.yml"];
+    }
 
     /// <summary>
     /// Returns a warning about the resources that the deploy role has no permission to change. Returns null if there are none, or if the

@@ -7,6 +7,20 @@ namespace Quorum.Tests.Features.Declarations;
 public sealed class ClusterFolderTests
 {
     [Theory]
+    [InlineData("search.max_buckets", "70000", true)]
+    [InlineData("logger.org.elasticsearch.discovery", "debug", true)]
+    [InlineData("search.max_buckets", "many", false)]
+    [InlineData("cluster.remote.shop.proxy_address", "${SHOP}", false)]
+    [InlineData("http.max_content_length", "50mb", false)]
+    [InlineData("xpack.ml.max_model_memory_limit.of.a.plugin", "1gb", false)]
+    [InlineData("logger.level", "debug", false)]
+    [InlineData("index.refresh_interval", "5s", false)]
+    [InlineData("cluster.routing.allocation.awareness.attributes", "zone", false)]
+    [InlineData("cluster.blocks.read_only", "false", false)]
+    public void NodeSetting_ThatIsDynamicAndNotRefused_CanBeDeclared(string name, string value, bool expected) =>
+        Assert.Equal(expected, SettingReview.CanDeclare(name, value, new(8, 19, 1)));
+
+    [Theory]
     [InlineData("ingest/a.json", "{\n\"processors\": [],\n,}", " line 3: not valid JSON")]
     [InlineData("ingest/a.json", "", " line 1: the file is empty")]
     [InlineData("ingest/a.json", "{}\n{}", " line 2: not valid JSON")]
