@@ -53,7 +53,8 @@ public interface ITest : IStage
         var run = new TestRun(RootDirectory, label, WorkshopCommands.Say)
         {
             Project = TestProject,
-            IncludesPastFailures = tiers is [Tier.Test] && TestName is null && part.Number == 1,
+            // A narrowed run does not list every test, so it would refuse the file's other lines.
+            IncludesPastFailures = TestProject is null && TestName is null && Environment.GetEnvironmentVariable("QUORUM_DAYS") is null,
             Precompiles = tiers is not [Tier.Test] && !part.IsCiSample,
         };
         return Session.RunAndReportAsync(run, IsChosen, part, command);

@@ -29,8 +29,8 @@ internal static class WorkshopCommands
         this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, TestPart part, CommandRun command)
     {
         var all = await run.ListAsync(command.Cancellation);
-        var chosen = part.SelectFrom(all.FindAll(each => isChosen(each.Test)), each => each.Test);
-        if (run.IncludesPastFailures) chosen = [.. chosen.Union(run.PastFailuresAmong(all))];
+        var pastFailures = run.IncludesPastFailures ? run.PastFailuresAmong(all).ToList() : [];
+        var chosen = part.SelectFrom(all, pastFailures, each => each.Test, isChosen);
         var report = await RunWithProgressAsync(run, chosen, command);
 
         session.PrintLast($"The seed of the samples: {SampleSeed.Variable}={SampleSeed.Value}");

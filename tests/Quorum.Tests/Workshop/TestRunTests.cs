@@ -69,6 +69,23 @@ public sealed class TestRunTests
         Assert.Matches("(?s)line 1.*line 2.*line 3.*line 4", refusal.Message);
     }
 
+    [Theory]
+    [InlineData(Tier.Test, "1/1", 0)]
+    [InlineData(Tier.Ci, "1/1", 1)]
+    [InlineData(Tier.Ci, "share", 1)]
+    [InlineData(Tier.Ci, "1/3 2/3 3/3", 1)]
+    public void FailedBefore_Case_RunsOnceAndOnlyInItsOwnTier(string tier, string parts, int times)
+    {
+        var tests = Enumerable.Range(0, 10).Select(id => new TestCase($"{id}", $"A.{id}", "A", new() { [Tier.Name] = [Tier.Ci] })).ToList();
+        TestCase[] pastFailures = [tests[3], tests[4] with { Seed = 7 }];
+
+        var selected = parts.Split(' ')
+            .SelectMany(part => TestPart.Parse(part).SelectFrom(tests, pastFailures, test => test, test => test.Tier == tier))
+            .ToList();
+
+        Assert.All(pastFailures, failure => Assert.Equal(times, selected.Count(failure.Equals)));
+    }
+
     [Fact]
     public void Share_OfAnyCommit_HasAFifthAndTheTestsOfEveryCommit()
     {

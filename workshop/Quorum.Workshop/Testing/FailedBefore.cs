@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Workshop.Testing;
 
-/// <summary>Reads the list of cases that have failed before. <c>Test</c> runs them, whatever their tier is.</summary>
+/// <summary>Reads the list of cases that have failed before. Each of them runs with its own tier.</summary>
 internal static class FailedBefore
 {
     public const string FileName = "tests/cases/failed-before.txt";

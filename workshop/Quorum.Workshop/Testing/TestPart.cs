@@ -30,6 +30,17 @@ internal sealed record TestPart(int Number, int Count)
         throw new InputException([new("TestPart", text, $"expected share, or one of at most {MaxParts} parts, e.g. 2/5")]);
     }
 
+    /// <summary>
+    /// Returns the chosen tests of this part, with their cases that have failed before. CI's sample has all of these cases, and other parts
+    /// divide them up.
+    /// </summary>
+    public List<T> SelectFrom<T>(IEnumerable<T> all, IEnumerable<T> pastFailures, Func<T, TestCase> testOf, Func<TestCase, bool> isChosen)
+    {
+        var tests = all.Where(item => isChosen(testOf(item))).ToList();
+        var repeated = pastFailures.Where(item => isChosen(testOf(item)));
+        return IsCiSample ? [.. SelectFrom(tests, testOf).Union(repeated)] : SelectFrom([.. tests.Union(repeated)], testOf);
+    }
+
     /// <summary>Returns the tests of this part. The split depends only on names and weights, so it is the same on every machine.</summary>
     public List<T> SelectFrom<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
     {

@@ -32,7 +32,7 @@ internal sealed class TestRun(string root, string label, Action<string> log)
     /// <summary>Whether to precompile the build, which saves time if the tests start it often.</summary>
     public bool Precompiles { get; init; }
 
-    /// <summary>Whether the run also includes the previously failed cases from <see cref="FailedBefore"/>.</summary>
+    /// <summary>Whether the chosen tests also run with the seeds that <see cref="FailedBefore"/> lists for them.</summary>
     public bool IncludesPastFailures { get; init; }
 
     public Dictionary<string, string> Variables { get; } = new()

@@ -12,22 +12,18 @@ public sealed class LongSnapshotPropertyTests
     private const int SeriesCount = 8, NewDocuments = 5;
     private const string Retention = "7d";
 
-    /// <summary>With this seed, the snapshot has only the oldest index of one stream. The default seed generates no such stream.</summary>
-    private const ulong SeedWithALoneOldestIndex = 50201990;
-
     /// <summary>Each wait is shorter than the retention, and both together are longer.</summary>
     private static readonly TimeSpan Wait = TimeSpan.FromDays(4);
 
     [Theory]
-    [InlineData(true, null)]
-    [InlineData(false, null)]
-    [InlineData(true, SeedWithALoneOldestIndex)]
+    [InlineData(true)]
+    [InlineData(false)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task YoungDocuments_AfterARestoreAndAWeekOfIlm_AreKeptOrNamed(bool supportsIlmSkip, ulong? seed)
+    public async Task YoungDocuments_AfterARestoreAndAWeekOfIlm_AreKeptOrNamed(bool supportsIlmSkip)
     {
         await using var lab = await Lab.OpenAsync(supportsIlmSkip ? LifecycleScenario.WithIlmSkipSupport : Shape.Deployed);
         var ilm = new Ilm(lab);
-        var random = new SeededRandom(seed ?? (SampleSeed.Value + (supportsIlmSkip ? 0UL : 1)));
+        var random = new SeededRandom(SampleSeed.Value + (supportsIlmSkip ? 0UL : 1));
         var histories = Enumerable.Range(0, SeriesCount)
             .Select(number => new History(lab, number, (Toss(), Toss(), Toss(), Toss())))
             .ToList();
