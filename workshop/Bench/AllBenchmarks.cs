@@ -7,6 +7,7 @@ internal static class AllBenchmarks
     {
         ["first-cluster"] = FirstCluster.RunAsync,
         ["deploy"] = Deployments.RunAsync,
+        ["targets"] = EveryTarget.RunAsync,
         ["roll"] = Rolls.RunAsync,
         ["restart-loops"] = RestartLoops.RunAsync,
         ["move"] = Moves.RunAsync,

@@ -18,6 +18,9 @@ internal sealed record Measurements(string Root, int Runs)
     /// <summary>Detailed output, such as timelines, by title. It is written to <c>bench.md</c> but not published.</summary>
     public Dictionary<string, string> Texts { get; } = [];
 
+    /// <summary>The tables that have columns of their own, by the name of their benchmark.</summary>
+    private Dictionary<string, string> Tables { get; } = [];
+
     public Shell Shell { get; } = new(Root, new Dictionary<string, string>());
 
     public void Add(Row row)
@@ -26,6 +29,9 @@ internal sealed record Measurements(string Root, int Runs)
         Rows.Add(row with { Name = Point });
         Console.WriteLine(row.ToMarkdown());
     }
+
+    /// <summary>Adds a table that results.md shows between two comments with the benchmark's name.</summary>
+    public void AddTable(string markdown) => Console.WriteLine($"\n{Tables[Point] = markdown}\n");
 
     /// <summary>
     /// Writes <c>bench.json</c> and <c>bench.md</c>. When publishing, also updates results.md and docs/reference/benchmarks.md.
@@ -46,6 +52,10 @@ internal sealed record Measurements(string Root, int Runs)
         var note = isComplete ? "" : table.Caption.Contains(Machine(), StringComparison.Ordinal) ? $", {Today}" : $", {Today}, {Machine()}";
         File.WriteAllText(
             page, table.With($"{(isComplete ? Caption() : table.Caption)}\n\n{Row.Header}", AllBenchmarks.All.Keys, Lines(note)));
+
+        var caption = $"Measured on {Today}: {Machine()}.";
+        foreach (var (name, markdown) in Tables)
+            File.WriteAllText(page, new PublishedTable(File.ReadAllText(page), name).With(caption, [markdown]));
 
         var manual = Path.Combine(Root, "docs", "reference", "benchmarks.md");
         File.WriteAllText(manual, UsersTable.InsertInto(File.ReadAllText(manual), new(File.ReadAllText(page))));
@@ -81,6 +91,7 @@ internal sealed record Measurements(string Root, int Runs)
     {
         var text = new StringBuilder($"{Caption()}\n\n{Row.Header}\n");
         foreach (var line in Lines("").SelectMany(benchmark => benchmark)) text.Append(line).Append('\n');
+        foreach (var (name, markdown) in Tables) text.Append($"\n### {name}\n\n{markdown}\n");
         foreach (var (title, lines) in Texts) text.Append($"\n### {title}\n\n```\n{lines}\n```\n");
         return text.ToString();
     }

@@ -6,12 +6,11 @@ namespace Quorum.Bench;
 /// The table in results.md or docs/reference/benchmarks.md. In results.md, each heading names the benchmark that produced the rows below
 /// it.
 /// </summary>
-internal sealed partial class PublishedTable(string page)
+/// <param name="name">The name in the comments that mark the table's start and end.</param>
+internal sealed partial class PublishedTable(string page, string name = "bench")
 {
-    private const string Start = "<!-- bench:start -->", EndMarker = "<!-- bench:end -->";
-
-    private readonly int _tableStart = page.IndexOf(Start, StringComparison.Ordinal) + Start.Length;
-    private readonly int _tableEnd = page.IndexOf(EndMarker, StringComparison.Ordinal);
+    private readonly int _tableStart = page.IndexOf(Marker(name, "start"), StringComparison.Ordinal) + Marker(name, "start").Length;
+    private readonly int _tableEnd = page.IndexOf(Marker(name, "end"), StringComparison.Ordinal);
 
     /// <summary>The line that states the date and the machine of the measurements.</summary>
     public string Caption => TableLines[0];
@@ -48,4 +47,6 @@ internal sealed partial class PublishedTable(string page)
     /// <summary>Returns the page with the whole table replaced.</summary>
     public string With(string preamble, IEnumerable<string> lines) =>
         $"{page[.._tableStart]}\n{preamble}\n{string.Join('\n', lines)}\n{page[_tableEnd..]}";
+
+    private static string Marker(string table, string edge) => $"<!-- {table}:{edge} -->";
 }

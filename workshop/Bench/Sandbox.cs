@@ -52,6 +52,8 @@ internal sealed class Sandbox : IAsyncDisposable
 
     public Task<double> PeakMegabytesAsync(params string[] words) => Shell.PeakMegabytesAsync(Script, [.. words, .. _options]);
 
+    public Task<Costs> CostsAsync(params string[] words) => Costs.MeasureAsync(Shell, Script, [.. words, .. _options]);
+
     /// <summary>For calls from this process, with the settings that the build gets.</summary>
     public StageContext Context()
     {

@@ -56,7 +56,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
     /// <summary>Set this to a list to record every request that commands send, with the number of bytes sent and received.</summary>
     public List<RecordedExchange>? Exchanges { get; set; }
 
-    /// <summary>Set this to delay and count the requests that commands send to the nodes.</summary>
+    /// <summary>Set this to delay and count the requests that commands send.</summary>
     public RoundTrips? RoundTrips { get; set; }
 
     /// <summary>Whether a Quorum command makes the current call. Calls from the test and its background load are never disturbed.</summary>
@@ -106,12 +106,13 @@ internal sealed class NetworkConditions(VirtualClock clock)
             throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
         var bytesRead = answer.Content.Headers.ContentLength ?? 0;
-        Exchanges?.Add(new(OperationOf(request, body) ?? call, body.Length, bytesRead)
+        var (operation, node) = (OperationOf(request, body) ?? call, isToANode ? request.RequestUri.Host : null);
+        Exchanges?.Add(new(operation, body.Length, bytesRead)
         {
-            Node = isToANode ? request.RequestUri.Host : null,
+            Node = node,
             ReadRequestText = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
         });
-        if (isToANode && RoundTrips is not null) await RoundTrips.DelayAsync(clock, call, cancellation);
+        if (RoundTrips is { } trips && (isToANode || trips.IncludesAws)) await trips.DelayAsync(clock, new(operation, node), cancellation);
         if (!isToANode || TunnelRate is not { } rate || body.Length + bytesRead < MinDelayedBytes) return;
 
         _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now)

@@ -68,6 +68,16 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     }
 
     /// <summary>
+    /// Begins to open the tunnels to all nodes, for a command that will ask each of them. AWS starts only three sessions a second, so the
+    /// command's other reads fit into that time. A tunnel that fails to open is reported by the request that needs it.
+    /// </summary>
+    public async Task BeginTunnelsAsync(CancellationToken cancellation)
+    {
+        var slots = ThroughSsm ? await SlotsWithDnsAsync(cancellation) : [];
+        foreach (var slot in UsesRunCommand ? [] : slots) _ = context.Tunnels.EnsureOpenAsync(slot.HostName, cancellation);
+    }
+
+    /// <summary>
     /// Returns the slots that have a DNS record in the VPC. As a side effect, if requests still use SSM RunCommand, it tries to open a
     /// tunnel to the first of these slots.
     /// </summary>

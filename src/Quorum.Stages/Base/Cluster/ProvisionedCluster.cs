@@ -50,7 +50,11 @@ internal sealed class ProvisionedCluster(StageContext context, InfraOutputs infr
         Connections.LoginAsync(use, cancellation);
 
     /// <summary>Makes the next client read the CA, user and password again.</summary>
-    public void ForgetLogins() => Connections.ForgetLogins();
+    public void ForgetLogins()
+    {
+        Connections.ForgetLogins();
+        context.Facts.Discard(key => key.Category == FactCategory.Conclusion);
+    }
 
     public ElasticsearchClient Connect(ClusterLogin? login, IReadOnlyList<Uri> nodes)
     {
@@ -63,8 +67,11 @@ internal sealed class ProvisionedCluster(StageContext context, InfraOutputs infr
         return client;
     }
 
-    public async Task<ElasticsearchClient> ClientAsync(ClusterUse use, CancellationToken cancellation) =>
-        Connect(await LoginAsync(use, cancellation), await NodesAsync(cancellation));
+    /// <summary>Callers share a client until the run waits or changes something in AWS, because a new one must first find a node.</summary>
+    public Task<ElasticsearchClient> ClientAsync(ClusterUse use, CancellationToken cancellation) => context.Facts.ReadAsync(
+        new(FactCategory.Conclusion, (Connections, use)),
+        async () => Connect(await LoginAsync(use, cancellation), await NodesAsync(cancellation)),
+        cancellation);
 
     /// <summary>Returns a client factory, for code that learns the nodes' addresses only later.</summary>
     public async Task<Func<IReadOnlyList<Uri>, ElasticsearchClient>> ConnectorAsync(

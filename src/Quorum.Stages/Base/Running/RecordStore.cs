@@ -19,8 +19,6 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     /// <summary>A standard SSM parameter holds this many bytes.</summary>
     public const int MaxBytes = 4096;
 
-    private const int MaxNamesPerCall = 10;
-
     /// <summary>AWS's clock. With a client that a team has created itself, it is this machine's clock.</summary>
     public AwsTime Time => (ssm as IHasAwsTime)?.Time ?? new(SystemClock.Instance);
 
@@ -48,18 +46,8 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public async Task<string?> ReadAsync(string record, CancellationToken cancellation) => (await FindAsync(record, cancellation))?.Value;
 
     /// <returns>The texts in the order of the names, with null for a record that is absent.</returns>
-    public async Task<List<string?>> ReadAllAsync(IEnumerable<string> records, CancellationToken cancellation)
-    {
-        var texts = new List<string?>();
-        foreach (var names in records.Select(ParameterOf).Chunk(MaxNamesPerCall))
-        {
-            var response = await AwsFailures.Classify(
-                $"ssm:GetParameters {names[0]}", () => ssm.GetParametersAsync(new() { Names = [.. names] }, cancellation), cancellation);
-            texts.AddRange(names.Select(name => response.Parameters?.Find(parameter => parameter.Name == name)?.Value));
-        }
-
-        return texts;
-    }
+    public async Task<List<string?>> ReadAllAsync(IEnumerable<string> records, CancellationToken cancellation) =>
+        (await ssm.FindAllAsync(records.Select(ParameterOf), decrypts: false, cancellation)).ConvertAll(parameter => parameter?.Value);
 
     /// <returns>The record's new version, or null when it exists and may not be overwritten.</returns>
     public async Task<long?> WriteAsync(string record, string text, CancellationToken cancellation, bool overwrite = true) => Fits(text)

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Quorum.Base.Clients.Aws;
-using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
@@ -19,7 +18,8 @@ internal sealed class ClusterMaterial(SecretStore store, SecretNames names, Infr
     {
         var created = new List<string>();
         var state = await StateAsync(cancellation);
-        var existingNames = await store.NamesAsync(names.Path, cancellation);
+        string[] keystoreNames = [SecureSettings.PasswordParameter(names), SecureSettings.PasswordIdParameter(names)];
+        var existingNames = await store.NamesAsync([names.Tls], [names.ElasticPassword, names.TrustedCas, .. keystoreNames], cancellation);
         if (!existingNames.Contains(names.ElasticPassword) && await CreateElasticPasswordAsync(state, cancellation))
             created.Add(names.ElasticPassword);
         created.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, existingNames, cancellation));
@@ -89,8 +89,7 @@ internal sealed class ClusterMaterial(SecretStore store, SecretNames names, Infr
     /// </summary>
     internal async Task<CertificateValidity?> ReadValidityAsync(int generation, CancellationToken cancellation)
     {
-        var pems = await Concurrently.SelectAsync(
-            infra.Slots, slot => store.ReadAsync(names.Certificate(generation, slot.Name), cancellation), cancellation);
+        var pems = await store.ReadAllAsync(infra.Slots.Select(slot => names.Certificate(generation, slot.Name)), cancellation);
         return CertificateValidity.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
     }
 

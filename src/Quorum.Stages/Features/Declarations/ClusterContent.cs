@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 
 namespace Quorum.Features.Declarations;
 
@@ -150,8 +151,11 @@ internal sealed partial class ClusterContent
 
     private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        foreach (var kind in Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms]))
-            await ReadDefinitionsAsync(client, kind, cancellation);
+        var kinds = Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms]).ToList();
+        foreach (var (kind, response) in kinds.Zip(await Concurrently.SelectAsync(kinds, ReadAsync, cancellation))) Add(kind, response);
+
+        async Task<JsonObject?> ReadAsync(Kind kind) =>
+            kind == Kind.Script ? await client.StoredScriptsAsync(cancellation) : await client.DefinitionsAsync(kind.Api, cancellation);
     }
 
     /// <summary>
@@ -166,9 +170,9 @@ internal sealed partial class ClusterContent
         try
         {
             if (readAllSets) names.UnionWith(await client.SynonymSetNamesAsync(cancellation) ?? []);
-            foreach (var id in names.Select(name => new Id(Kind.Synonyms, name)))
+            var bodies = await Concurrently.SelectAsync(names, name => client.SynonymSetAsync(name, cancellation), cancellation);
+            foreach (var (id, body) in names.Select(name => new Id(Kind.Synonyms, name)).Zip(bodies))
             {
-                var body = await client.SynonymSetAsync(id.Name, cancellation);
                 if (body is null) UnsupportedKinds.Add(id.Kind);
                 else if (body.Count > 0) Stored[id] = new(id, body);
             }
@@ -180,11 +184,8 @@ internal sealed partial class ClusterContent
         }
     }
 
-    private async Task ReadDefinitionsAsync(ElasticsearchClient client, Kind kind, CancellationToken cancellation)
+    private void Add(Kind kind, JsonObject? response)
     {
-        var response = kind == Kind.Script
-            ? await client.StoredScriptsAsync(cancellation)
-            : await client.DefinitionsAsync(kind.Api, cancellation);
         if (response is null)
         {
             UnsupportedKinds.Add(kind);

@@ -127,8 +127,7 @@ internal sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagem
     /// <summary>Elasticsearch's containers of these revisions. A deleted revision is left out: nothing can go back to it.</summary>
     private async Task<IReadOnlyList<ContainerDefinition>> ContainersAsync(IEnumerable<string> revisions, CancellationToken cancellation)
     {
-        var definitions =
-            await Concurrently.SelectAsync(revisions, revision => _cluster.DefinitionAsync(revision, cancellation), cancellation);
+        var definitions = await _cluster.DefinitionsAsync(revisions, cancellation);
         return [.. definitions.Select(TaskDefinitionSpec.ContainerOf).OfType<ContainerDefinition>()];
     }
 }

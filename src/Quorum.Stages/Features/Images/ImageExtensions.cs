@@ -9,6 +9,10 @@ internal static class ImageExtensions
     extension(StageContext context)
     {
         public DeployedImages DeployedImages => new(context.Aws.Ecs, context.Aws.Ssm, context.Settings);
+
+        /// <summary>The folder of the Elasticsearch image. A run reads and checks it only once.</summary>
+        /// <exception cref="StageException">The folder's content is invalid.</exception>
+        public ImageSource ImageSource => context.GetOrCreate(() => PlannedImage.ReadSource(context.Settings));
     }
 
     extension(CommandRun run)

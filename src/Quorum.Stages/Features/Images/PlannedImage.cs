@@ -26,7 +26,7 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
 
     /// <summary>The image's folder, read once.</summary>
     /// <exception cref="StageException">The folder's content is invalid.</exception>
-    public ImageSource Source => field ??= settings.AreOfKibana ? KibanaSource.Read(settings) : ReadSource(settings);
+    public ImageSource Source => field ??= settings.AreOfKibana ? KibanaSource.Read(settings) : context.ImageSource;
 
     /// <summary>Kibana's image, or null when the cluster has no Kibana.</summary>
     public PlannedImage? Kibana =>

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
@@ -22,6 +23,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     private readonly PublishedKeys _published = new(store, names);
     private readonly List<string> _changes = [];
     private readonly List<string> _warnings = [];
+
+    /// <summary>All roles of the cluster. Each reconciliation reads them again, when it first needs one.</summary>
+    private JsonObject? _roles;
 
     /// <summary>One sentence for each problem that the user must act on.</summary>
     public IEnumerable<string> Warnings => _warnings.Distinct();
@@ -59,8 +63,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// <exception cref="StageException">A new key is needed, but Quorum has no Session Manager tunnel to receive it safely.</exception>
     public async Task<bool> ReconcileAsync(string account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
+        _roles = null;
         var keys = await superuser.ApiKeysAsync(cancellation);
-        var missingKey = await CleanUpKeysAsync(account, users, keys, cancellation);
+        var missingKey = await CleanUpKeysAsync((await _published.ReadAsync([account], cancellation))[0], users, keys, cancellation);
         if (missingKey is null) return false;
 
         await RequireTunnelAsync(account, cancellation);
@@ -74,6 +79,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// </summary>
     public async Task ReconcileAllAsync(CancellationToken cancellation)
     {
+        _roles = null;
         var allUsers = await superuser.UsersAsync([], cancellation);
         var logins = allUsers
             .Where(user => ClusterAccounts.AccountOf(user) is not null)
@@ -84,15 +90,16 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var loginsWantingKeys = logins.Where(users => users.Any(ShouldHaveKey)).Select(users => users.Key);
         var loginsWithLiveKeys = keys.Where(key => !key.Invalidated).Select(AccountOf).OfType<string>();
         var published = await _published.AccountsAsync(cancellation);
-        foreach (var account in loginsWantingKeys.Union(loginsWithLiveKeys).Union(published).Order(StringComparer.Ordinal))
+        var accounts = loginsWantingKeys.Union(loginsWithLiveKeys).Union(published).Order(StringComparer.Ordinal);
+        foreach (var stored in await _published.ReadAsync([.. accounts], cancellation))
         {
-            var missingKey = await CleanUpKeysAsync(account, [.. logins[account]], keys, cancellation);
+            var missingKey = await CleanUpKeysAsync(stored, [.. logins[stored.Account]], keys, cancellation);
             if (missingKey is null) continue;
 
             if (superuser.UsesRunCommand)
-                _warnings.Add($"{NeedsTunnelMessage(account)}: install session-manager-plugin, then run {Advice.Deploy}");
+                _warnings.Add($"{NeedsTunnelMessage(stored.Account)}: install session-manager-plugin, then run {Advice.Deploy}");
             else
-                await CreateAsync(account, missingKey, cancellation);
+                await CreateAsync(stored.Account, missingKey, cancellation);
         }
     }
 
@@ -131,23 +138,20 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// <summary>Invalidates the keys that should no longer work, and updates the permissions of the remaining keys.</summary>
     /// <returns>The user that needs a new API key, or null if the login that is stored in SSM needs no new key.</returns>
     private async Task<MissingKey?> CleanUpKeysAsync(
-        string account,
-        IReadOnlyList<NativeUser> users,
-        IReadOnlyList<ApiKeyInfo> allKeys,
-        CancellationToken cancellation)
+        PublishedKey stored, IReadOnlyList<NativeUser> users, IReadOnlyList<ApiKeyInfo> allKeys, CancellationToken cancellation)
     {
+        var account = stored.Account;
         var keys = allKeys.Where(key => AccountOf(key) == account).ToDictionary(key => key.Id);
         var keyUsers = users.Where(ShouldHaveKey).ToDictionary(user => user.Username);
-        var ids = await _published.IdsAsync(account, cancellation);
-        if (keyUsers.Count == 0) await _published.UnpublishAsync(account, cancellation);
+        if (keyUsers.Count == 0 && stored.Pair is not null) await _published.UnpublishAsync(account, cancellation);
 
-        var activeUser = await ActiveKeyUserAsync(account, keyUsers, cancellation);
-        var missingKey = activeUser is null
-            ? null
-            : await FindMissingKeyAsync(account, activeUser, ids.GetValueOrDefault(activeUser.Username), keys, cancellation);
+        // Only the active user, whose credentials clients read from SSM, needs a published key.
+        var login = keyUsers.Count == 0 ? null : new LoginReader(store, names).CredentialsOf(account, stored.Login);
+        var activeUser = login is null ? null : keyUsers.GetValueOrDefault(login.User);
+        var missingKey = activeUser is null ? null : await FindMissingKeyAsync(stored, activeUser, keys, cancellation);
 
         var usersByKeptKeyId = new Dictionary<string, NativeUser>();
-        foreach (var (user, id) in ids)
+        foreach (var (user, id) in stored.Ids)
         {
             // Skip the user that is about to get a new API key. Storing that key overwrites the old id in SSM anyway.
             if (user == missingKey?.User.Username) continue;
@@ -166,31 +170,16 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         return missingKey;
     }
 
-    /// <summary>Returns the login's active Elasticsearch user, such as <c>shop-a</c>, whose credentials clients read from SSM.</summary>
-    /// <param name="keyUsers">The users that are configured to have an API key. If the active user is not one, the result is null.</param>
-    private async Task<NativeUser?> ActiveKeyUserAsync(
-        string account, Dictionary<string, NativeUser> keyUsers, CancellationToken cancellation)
-    {
-        if (keyUsers.Count == 0) return null;
-
-        var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
-        return login is null ? null : keyUsers.GetValueOrDefault(login.User);
-    }
-
     /// <returns>Null when this user's key is valid and is published in SSM.</returns>
     private async Task<MissingKey?> FindMissingKeyAsync(
-        string account,
-        NativeUser user,
-        string? id,
-        Dictionary<string, ApiKeyInfo> keys,
-        CancellationToken cancellation)
+        PublishedKey stored, NativeUser user, Dictionary<string, ApiKeyInfo> keys, CancellationToken cancellation)
     {
-        if (id is null) return new(user, Why: null);
+        if (!stored.Ids.TryGetValue(user.Username, out var id)) return new(user, Why: null);
 
         var problem = ProblemOf(keys.GetValueOrDefault(id));
         if (problem is not null) return new(user, problem);
 
-        return await _published.FinishPublishingAsync(account, id, cancellation) ? null : new(user, "was not in SSM");
+        return await _published.FinishPublishingAsync(stored, id, cancellation) ? null : new(user, "was not in SSM");
     }
 
     /// <returns>Null for a key that works.</returns>
@@ -243,9 +232,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
 
     private async Task<ApiKeyPermissions> PermissionsAsync(NativeUser user, CancellationToken cancellation)
     {
-        var roleNames = string.Join(',', user.Roles.Select(Uri.EscapeDataString));
-        var roles = await superuser.DefinitionsAsync($"/_security/role/{roleNames}".TrimEnd('/'), cancellation);
-        return ApiKeyPermissions.Of(user, roles ?? []);
+        _roles ??= await superuser.DefinitionsAsync("/_security/role", cancellation);
+        return ApiKeyPermissions.Of(user, _roles ?? []);
     }
 
     private static string NeedsTunnelMessage(string account) =>

@@ -25,16 +25,21 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         string AccountOf(string parameter) => parameter[(names.Logins.Length + 1)..].Split('/')[0];
     }
 
-    /// <returns>The id of each user's key, by user name.</returns>
-    public async Task<Dictionary<string, string>> IdsAsync(string account, CancellationToken cancellation)
+    /// <summary>Reads what SSM has about the keys of these logins, with a few calls for all of them.</summary>
+    public async Task<List<PublishedKey>> ReadAsync(IReadOnlyList<string> accounts, CancellationToken cancellation)
     {
-        var ids = new Dictionary<string, string>();
-        foreach (var user in ClusterAccounts.UserNamesOf(account))
-        {
-            var id = await store.ReadAsync(names.ApiKeyId(account, user), cancellation);
-            if (id is not null) ids[user] = id;
-        }
-        return ids;
+        var parameters = accounts.SelectMany(ParametersOf).ToList();
+        var values = parameters.Zip(await store.ReadAllAsync(parameters, cancellation)).ToDictionary();
+        return [.. accounts.Select(account => new PublishedKey(
+            account, IdsOf(account), values[names.Login(account)], values[names.ApiKeyPair(account)], values[names.ApiKey(account)]))];
+
+        IEnumerable<string> ParametersOf(string account) => ClusterAccounts.UserNamesOf(account)
+            .Select(user => names.ApiKeyId(account, user))
+            .Concat([names.Login(account), names.ApiKeyPair(account), names.ApiKey(account)]);
+
+        Dictionary<string, string> IdsOf(string account) => ClusterAccounts.UserNamesOf(account)
+            .Where(user => values[names.ApiKeyId(account, user)] is not null)
+            .ToDictionary(user => user, user => values[names.ApiKeyId(account, user)]!);
     }
 
     /// <summary>
@@ -54,21 +59,17 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     /// the second form from the first.
     /// </summary>
     /// <returns>False if the <c>id:key</c> form is missing too.</returns>
-    public async Task<bool> FinishPublishingAsync(string account, string id, CancellationToken cancellation)
+    public async Task<bool> FinishPublishingAsync(PublishedKey stored, string id, CancellationToken cancellation)
     {
-        var pair = await store.ReadAsync(names.ApiKeyPair(account), cancellation);
-        if (pair is null || pair.Split(':')[0] != id) return false;
+        if (stored.Pair is not { } pair || pair.Split(':')[0] != id) return false;
 
-        var encoded = await store.ReadAsync(names.ApiKey(account), cancellation);
-        if (encoded != Encoded(pair))
-            await store.WriteSecretAsync(names.ApiKey(account), Encoded(pair), overwrite: true, cancellation);
+        if (stored.Encoded != Encoded(pair))
+            await store.WriteSecretAsync(names.ApiKey(stored.Account), Encoded(pair), overwrite: true, cancellation);
         return true;
     }
 
     public async Task UnpublishAsync(string account, CancellationToken cancellation)
     {
-        if (await store.ReadAsync(names.ApiKeyPair(account), cancellation) is null) return;
-
         await store.DeleteAsync(names.ApiKey(account), cancellation);
         await store.DeleteAsync(names.ApiKeyPair(account), cancellation);
     }
@@ -77,4 +78,13 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         store.DeleteAsync(names.ApiKeyId(account, user), cancellation);
 
     private static string Encoded(string pair) => Convert.ToBase64String(Encoding.UTF8.GetBytes(pair));
+}
+
+/// <summary>What SSM has about a login's API keys. A value is null if its parameter does not exist.</summary>
+/// <param name="Ids">The id of each user's key, by user name.</param>
+/// <param name="Login">The login's user and password, which tell whose key is the current one.</param>
+internal sealed record PublishedKey(string Account, Dictionary<string, string> Ids, string? Login, string? Pair, string? Encoded)
+{
+    /// <summary>Without the secrets, so that no log can show them.</summary>
+    public override string ToString() => Account;
 }

@@ -12,7 +12,7 @@ namespace Quorum.Features.Secrets;
 /// <param name="NeededByTasks">The lost parameters that a task needs to start.</param>
 /// <param name="NeededByLogins">The lost parameters that a user needs to log in.</param>
 /// <param name="Containers">The containers in the ECS services' task definitions.</param>
-/// <param name="Existing">The parameters that exist.</param>
+/// <param name="Existing">The parameters that exist, of those that the tasks need and of all logins, passwords and certificates.</param>
 internal sealed record LostParameters(
     SecretNames Names,
     string Region,
@@ -38,9 +38,9 @@ internal sealed record LostParameters(
         if (containers.Count == 0) return new(names, region, [], [], [], new HashSet<string>());
 
         var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
-        var existing = await store.NamesAsync(names.Path, cancellation);
         var secrets = containers.SelectMany(container => container.Secrets ?? []).ToList();
         var needed = secrets.Select(NameOf).Where(name => name.StartsWith($"{names.Path}/", StringComparison.Ordinal));
+        var existing = await store.NamesAsync([names.Logins, names.Users, names.Tls], needed, cancellation);
 
         var hasTls = secrets.Exists(secret => secret.Name == TaskSecrets.CertificateVariable);
         if (!hasTls) return new(names, region, [.. needed.Except(existing)], [], containers, existing);
@@ -72,10 +72,8 @@ internal sealed record LostParameters(
     {
         var ecs = context.EcsCluster;
         var services = await ecs.ServicesAsync(cancellation);
-        var revisions = await Concurrently.SelectAsync(
-            services.Where(service => service.Status == "ACTIVE" && ForeignResources.IsOurs(service, context.Settings.ClusterName)),
-            service => ecs.DefinitionAsync(service.TaskDefinition, cancellation),
-            cancellation);
+        var ours = services.Where(service => service.Status == "ACTIVE" && ForeignResources.IsOurs(service, context.Settings.ClusterName));
+        var revisions = await ecs.DefinitionsAsync(ours.Select(service => service.TaskDefinition), cancellation);
         return [.. revisions.SelectMany(revision => revision?.ContainerDefinitions ?? [])];
     }
 
@@ -87,10 +85,10 @@ internal sealed record LostParameters(
         SecretStore store, SecretNames names, IReadOnlySet<string> existing, CancellationToken cancellation)
     {
         var lost = new List<string>();
-        foreach (var (use, _) in ClusterRoles.All)
+        var paths = ClusterRoles.All.Select(each => names.ActiveUser(ClusterRoles.Of(each.Use))).ToList();
+        var users = await Concurrently.SelectAsync(paths, path => store.ReadAsync(path, cancellation), cancellation);
+        foreach (var ((use, _), activeUserPath, user) in ClusterRoles.All.Zip(paths, users))
         {
-            var activeUserPath = names.ActiveUser(ClusterRoles.Of(use));
-            var user = await store.ReadAsync(activeUserPath, cancellation);
             var (a, b) = ClusterRoles.Users(use);
 
             if (user is null && existing.Overlaps([names.UserPassword(a), names.UserPassword(b)])) lost.Add(activeUserPath);

@@ -1,6 +1,7 @@
 using System.Net;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Running;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
@@ -43,11 +44,12 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
         var note = snapshots.Count > MaxSizes ? $" (all are listed, but only the newest {MaxSizes} show a size)" : "";
         run.Output.Say($"repository {repository}: {Words.Count(snapshots.Count, "snapshot")}{note}");
 
+        var sizes = await Concurrently.SelectAsync(snapshots.Take(MaxSizes), SizeAsync, run.Cancellation);
         var now = run.Context.Clock.Now;
         foreach (var (position, snapshot) in snapshots.Index())
         {
             var started = snapshot.Started ?? now;
-            var size = position < MaxSizes && !snapshot.IsRunning ? await SizeAsync(snapshot) : "";
+            var size = sizes.ElementAtOrDefault(position);
             var when = $"{Durations.Day(started)}  {Durations.Text(now - started),9} ago";
             run.Output.Say($"  {when}  {snapshot.State,-11} {size,10}  {snapshot.Snapshot}");
         }
@@ -57,6 +59,8 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
 
     private async Task<string> SizeAsync(SnapshotInfo snapshot)
     {
+        if (snapshot.IsRunning) return "";
+
         try
         {
             var contents = await client.SnapshotContentsAsync(snapshot.Repository, snapshot.Snapshot, run.Cancellation);

@@ -34,7 +34,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     /// </summary>
     public Shape TargetShape(Goal declared)
     {
-        var goal = DeclaredAttributes.Add(declared, context.Settings);
+        var goal = DeclaredAttributes.Add(declared, context);
         var zones = new ZoneExchange(context.Settings.Infra, cluster.Infra.Network).Zones
             .Union(cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Zone));
         var leaving = cluster.PresentGoal.Slots.Where(slot => declared.IndexOf(slot.Name) < 0 && zones.Contains(slot.Zone));

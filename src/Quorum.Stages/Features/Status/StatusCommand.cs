@@ -111,56 +111,49 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         });
     }
 
-    private static async Task<ClusterStatus> WithExpiriesAsync(
+    /// <summary>Reads the parts that only add to a status, all at once. A part that cannot be read adds its error instead.</summary>
+    private static async Task<ClusterStatus> WithDetailsAsync(
         ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         // In a red cluster the security index may be unavailable, and a query for API keys would then hang.
-        var reader = new ExpiryReader(cluster) { QueriesCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
-        var expiries = await reader.ReadAsync(cancellation);
-        return status with { Endings = expiries.All, Errors = [.. status.Errors, .. expiries.ReadErrors] };
+        var responds = status.Health is HealthStatus.Green or HealthStatus.Yellow;
+        var expiries = new ExpiryReader(cluster) { QueriesCluster = responds }.ReadAsync(cancellation);
+        var indices = responds ? ReadMoveAndIlmProblemsAsync(cluster, cancellation) : Task.FromResult((status.Move, status.IlmProblems));
+        var onSpot = cluster.Spot.FindAsync(cancellation);
+        var edits = ServiceEdit.FindAsync(cluster, cancellation);
+
+        status = await LostParameterCheck.AddAsync(status, cluster.Context, cancellation);
+        await AddAsync(expiries, found => status with { Endings = found.All, Errors = [.. status.Errors, .. found.ReadErrors] });
+        await AddAsync(indices, found => status with { Move = found.Move, IlmProblems = found.IlmProblems });
+        await AddAsync(onSpot, found => status with { OnSpot = found.ConvertAll(slot => slot.Name) });
+        await AddAsync(edits, found => status with { ServiceEdits = found });
+        return status;
+
+        async Task AddAsync<T>(Task<T> read, Func<T, ClusterStatus> add)
+        {
+            try
+            {
+                status = add(await read);
+            }
+            catch (Exception failure) when (failure.IsRemoteFailure)
+            {
+                status = status with { Errors = [.. status.Errors, failure.Message] };
+            }
+        }
     }
 
-    private static async Task<ClusterStatus> WithMoveAndIlmProblemsAsync(
-        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    private static async Task<(UnfinishedMove? Move, IReadOnlyList<Problem> IlmProblems)> ReadMoveAndIlmProblemsAsync(
+        ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        if (status.Health is not (HealthStatus.Green or HealthStatus.Yellow)) return status;
-
-        try
-        {
-            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
-            var indices = await client.IndexSettingsAsync(cancellation);
-            var warnings = await new LifecycleWarnings(client, cancellation).ReadAsync(indices);
-            return status with { Move = UnfinishedMove.FindIn(indices), IlmProblems = warnings };
-        }
-        catch (ElasticsearchException failure)
-        {
-            return status with { Errors = [.. status.Errors, failure.Message] };
-        }
-    }
-
-    private static Task<ClusterStatus> WithSpotAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation) =>
-        AwsFailures.OrElse(failure => status with { Errors = [.. status.Errors, failure.Message] }, async () =>
-        {
-            var slots = await cluster.Spot.FindAsync(cancellation);
-            return status with { OnSpot = slots.ConvertAll(slot => slot.Name) };
-        });
-
-    private static async Task<ClusterStatus> WithServiceEditsAsync(
-        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
-    {
-        try
-        {
-            return status with { ServiceEdits = await ServiceEdit.FindAsync(cluster, cancellation) };
-        }
-        catch (StageException failure)
-        {
-            return status with { Errors = [.. status.Errors, failure.Message] };
-        }
+        var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+        var indices = await client.IndexSettingsAsync(cancellation);
+        return (UnfinishedMove.FindIn(indices), await new LifecycleWarnings(client, cancellation).ReadAsync(indices));
     }
 
     private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.DeployedClusterAsync();
+        await cluster.Connections.BeginTunnelsAsync(run.Cancellation);
         var capacityReader = new CapacityReader(run.Settings, run.Context.Clock, cluster.Infra);
 
         if (Json)
@@ -184,11 +177,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             {
                 var status = await cluster.Status.ReadAsync(run.Cancellation, capacityReader: capacityReader);
                 status = status with { Deployed = run.Results.Of<DeployedStatus>()?.Text };
-                status = await WithExpiriesAsync(status, cluster, run.Cancellation);
-                status = await WithMoveAndIlmProblemsAsync(status, cluster, run.Cancellation);
-                status = await WithSpotAsync(status, cluster, run.Cancellation);
-                status = await WithServiceEditsAsync(status, cluster, run.Cancellation);
-                return await LostParameterCheck.AddAsync(status, run.Context, run.Cancellation);
+                return await WithDetailsAsync(status, cluster, run.Cancellation);
             }
             catch (NoInstanceException noInstance)
             {

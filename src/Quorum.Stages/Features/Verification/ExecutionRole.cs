@@ -4,7 +4,6 @@ using Amazon.ECR.Model;
 using Amazon.ECS.Model;
 using Amazon.Runtime;
 using Amazon.SecurityToken.Model;
-using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Running;
 using Failed = Quorum.Base.Running.Failed;
@@ -21,7 +20,7 @@ internal sealed class ExecutionRole(RoleClients role, string arn, HttpClient dow
     /// <summary>The role's trust policy allows only this session name.</summary>
     private const string SessionName = "quorum-verify";
 
-    private const int SessionSeconds = 900, NamesPerCall = 10;
+    private const int SessionSeconds = 900;
 
     private static readonly List<string> Manifests =
     [
@@ -71,19 +70,13 @@ internal sealed class ExecutionRole(RoleClients role, string arn, HttpClient dow
         if (byName.Find(group => group.Key.Contains(":secretsmanager:", StringComparison.Ordinal)) is { } other)
             return new Failed($"a task definition uses the Secrets Manager secret {other.Key}, but Quorum reads only SSM parameters; "
                 + $"copy the secret to an SSM parameter yourself");
-        var found = new Dictionary<string, Parameter>(StringComparer.Ordinal);
-        foreach (var names in byName.Select(group => group.Key).Chunk(NamesPerCall))
-        {
-            var request = new GetParametersRequest { Names = [.. names], WithDecryption = true };
-            foreach (var parameter in (await role.Ssm.GetParametersAsync(request, cancellation)).Parameters ?? [])
-                found[parameter.Name] = parameter;
-        }
+        var found = await role.Ssm.FindAllAsync(byName.Select(group => group.Key), decrypts: true, cancellation);
         return Reading.List(
         [
             .. from name in byName
                let variables = string.Join(", ", name.Select(each => each.Secret.Name).Distinct())
                let slots = string.Join(", ", name.Select(each => each.Slot).Distinct())
-               let parameter = found.GetValueOrDefault(name.Key)
+               let parameter = found.Find(each => each?.Name == name.Key)
                select new SecretFact(name.Key, $"{variables} of {slots}", parameter is not null, parameter?.Type?.Value == "SecureString"),
         ]);
     }

@@ -77,7 +77,7 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         var next = slots.ToDictionary(slot => slot.Name, slot => slot.InstanceType);
         var goal = await cluster.Site.GoalAsync(
             image, context.Settings.ElasticsearchVersion, register: true, cancellation, instanceTypes: next);
-        return DeclaredAttributes.Add(await WithNewInstancesAsync(goal, slots, cancellation), context.Settings);
+        return DeclaredAttributes.Add(await WithNewInstancesAsync(goal, slots, cancellation), context);
     }
 
     /// <summary>Returns the goal with a new instance for each of the given slots.</summary>

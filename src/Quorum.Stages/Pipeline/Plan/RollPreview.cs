@@ -299,7 +299,7 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
             .SelectMany(step => step.Slots)
             .ToList();
         var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => slotsToStop.Contains(slot.Name)));
-        var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
+        var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context);
         var observed = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
 
         // A roll halts if it finds unexpected allocation or voting exclusions. Deploy ignores the exclusions that Quorum itself has set,

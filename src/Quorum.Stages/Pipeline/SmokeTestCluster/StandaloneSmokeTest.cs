@@ -55,6 +55,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
 
     private async Task<StageOutcome> TestAsync(ProvisionedCluster cluster)
     {
+        await cluster.Connections.BeginTunnelsAsync(run.Cancellation);
         var outcome = await test(cluster, await DeployedVersionAsync());
         return outcome.With([.. DeployedFacts(), .. await ReadCapacityAndDriftAsync(cluster)]);
     }

@@ -42,16 +42,12 @@ public class InMemorySsm : DispatchProxy
         var answer = args![0] switch
         {
             GetParameterRequest get => Get(get),
+            GetParametersRequest batch => GetAll(batch),
             PutParameterRequest put => Put(put),
             DeleteParameterRequest delete => Delete(delete),
             GetParametersByPathRequest path => Task.FromResult(new GetParametersByPathResponse
             {
-                // Without decryption SSM returns a SecureString's cipher text.
-                Parameters =
-                [
-                    .. Parameters.Values.Where(p => p.Name.StartsWith(path.Path + "/", StringComparison.Ordinal))
-                        .Select(p => new Parameter { Name = p.Name, Type = p.Type, Value = "(encrypted)" }),
-                ],
+                Parameters = [.. Parameters.Values.Where(p => p.Name.StartsWith(path.Path + "/", StringComparison.Ordinal)).Select(Hide)],
             }),
             var other => throw new NotSupportedException(other?.GetType().Name),
         };
@@ -63,6 +59,16 @@ public class InMemorySsm : DispatchProxy
     private object Get(GetParameterRequest request) => Parameters.TryGetValue(request.Name, out var found)
         ? Task.FromResult(new GetParameterResponse { Parameter = found })
         : Task.FromException<GetParameterResponse>(new ParameterNotFoundException("no such parameter"));
+
+    private object GetAll(GetParametersRequest request)
+    {
+        Assert.InRange(request.Names.Count, 1, 10);
+        var found = request.Names.Where(Parameters.ContainsKey).Select(name => Parameters[name]);
+        return Task.FromResult(new GetParametersResponse { Parameters = [.. request.WithDecryption == true ? found : found.Select(Hide)] });
+    }
+
+    /// <summary>Without decryption SSM returns a SecureString's cipher text.</summary>
+    private static Parameter Hide(Parameter parameter) => new() { Name = parameter.Name, Type = parameter.Type, Value = "(encrypted)" };
 
     private object Put(PutParameterRequest request)
     {

@@ -1,6 +1,7 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Tests.Features.Images;
 
@@ -290,7 +291,8 @@ public sealed class CompatibilityCheckTests : IDisposable
 
         var settings = _folder.Settings;
         return WarningsOrRefusal(() =>
-            new DeclarationsPlanner(settings, ClusterDeclarations.Read(settings)).WarningsWithoutCluster(isNewCluster: true)
+            new DeclarationsPlanner(settings, ClusterDeclarations.Read(settings), new(() => PlannedImage.ReadSource(settings).NodeImage))
+                .WarningsWithoutCluster(isNewCluster: true)
                 .Select(warning => $"warning: {warning}"));
     }
 }

@@ -15,7 +15,7 @@ namespace Quorum.Base.Clients.Aws;
 /// </summary>
 internal sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
 {
-    private const int ServicesPerCall = 10, TasksPerCall = 100, InstancesPerCall = 100;
+    private const int ServicesPerPage = 100, ServicesPerCall = 10, TasksPerCall = 100, InstancesPerCall = 100;
 
     /// <summary>By ARN. The stages of one run share a client, and so what it has read.</summary>
     private static readonly ConditionalWeakTable<IAmazonECS, ConcurrentDictionary<string, TaskDefinition>> Revisions = [];
@@ -44,7 +44,7 @@ internal sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
         try
         {
             var arns = await PagesAsync(
-                next => ecs.ListServicesAsync(new() { Cluster = cluster, NextToken = next }, cancellation),
+                next => ecs.ListServicesAsync(new() { Cluster = cluster, MaxResults = ServicesPerPage, NextToken = next }, cancellation),
                 page => (page.ServiceArns, page.NextToken),
                 cancellation);
 
@@ -126,6 +126,10 @@ internal sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
     /// <summary>A revision's content never changes, so it is read once. Its status may be out of date.</summary>
     public async Task<TaskDefinition?> DefinitionAsync(string revision, CancellationToken cancellation) =>
         _revisions.GetValueOrDefault(revision) ?? await FreshDefinitionAsync(revision, cancellation);
+
+    /// <returns>The definitions in the order of the revisions, with null for one that does not exist.</returns>
+    public Task<TaskDefinition?[]> DefinitionsAsync(IEnumerable<string> revisions, CancellationToken cancellation) =>
+        Concurrently.SelectAsync(revisions, revision => DefinitionAsync(revision, cancellation), cancellation);
 
     /// <param name="name">A revision, or a family for its newest active revision.</param>
     /// <returns>Null when it does not exist, or no longer.</returns>

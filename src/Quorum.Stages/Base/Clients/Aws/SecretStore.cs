@@ -1,5 +1,6 @@
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
@@ -28,6 +29,26 @@ internal sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction 
             return null;
         }
     }, cancellation);
+
+    /// <returns>The values in the order of the names, with null for a parameter that does not exist.</returns>
+    public async Task<List<string?>> ReadAllAsync(IEnumerable<string> names, CancellationToken cancellation)
+    {
+        var found = await Sorted("ssm:GetParameters", () => ssm.FindAllAsync(names, decrypts: true, cancellation), cancellation);
+        foreach (var secret in found.Where(parameter => parameter?.Type == ParameterType.SecureString)) redaction.Add(secret!.Value);
+        return found.ConvertAll(parameter => parameter?.Value);
+    }
+
+    /// <summary>
+    /// Returns all names below the folders, and those of the other names that exist. This is quicker than a listing of their common path,
+    /// whose pages of ten names can only be read one after the other.
+    /// </summary>
+    public async Task<IReadOnlySet<string>> NamesAsync(string[] folders, IEnumerable<string> others, CancellationToken cancellation)
+    {
+        var listings = Concurrently.SelectAsync(folders, folder => NamesAsync(folder, cancellation), cancellation);
+        var unlisted = others.Distinct().Where(name => !folders.Any(folder => name.StartsWith($"{folder}/", StringComparison.Ordinal)));
+        var found = await Sorted("ssm:GetParameters", () => ssm.FindAllAsync(unlisted, decrypts: false, cancellation), cancellation);
+        return (await listings).SelectMany(names => names).Concat(found.Select(each => each?.Name).OfType<string>()).ToHashSet();
+    }
 
     /// <summary>Names below a path, at any depth.</summary>
     public async Task<IReadOnlySet<string>> NamesAsync(string path, CancellationToken cancellation) =>

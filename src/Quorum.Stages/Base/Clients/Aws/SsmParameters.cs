@@ -1,10 +1,27 @@
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Base.Clients.Sharing;
 
 namespace Quorum.Base.Clients.Aws;
 
 internal static class SsmParameters
 {
+    private const int MaxNamesPerCall = 10;
+
+    /// <returns>The parameters in the order of the names, with null for one that does not exist.</returns>
+    public static async Task<List<Parameter?>> FindAllAsync(
+        this IAmazonSimpleSystemsManagement ssm, IEnumerable<string> names, bool decrypts, CancellationToken cancellation)
+    {
+        var batches = await Concurrently.SelectAsync(names.Chunk(MaxNamesPerCall), async batch =>
+        {
+            var request = new GetParametersRequest { Names = [.. batch], WithDecryption = decrypts };
+            var response = await AwsFailures.Classify(
+                $"ssm:GetParameters {batch[0]}", () => ssm.GetParametersAsync(request, cancellation), cancellation);
+            return batch.Select(name => response.Parameters?.Find(parameter => parameter.Name == name));
+        }, cancellation);
+        return [.. batches.SelectMany(batch => batch)];
+    }
+
     /// <param name="name">The parameter name. Append <c>:N</c> to read version N.</param>
     /// <returns>Null if the parameter or the version does not exist.</returns>
     public static async Task<Parameter?> FindAsync(this IAmazonSimpleSystemsManagement ssm, string name, CancellationToken cancellation)

@@ -75,7 +75,11 @@ internal sealed class LoginReader(SecretStore store, SecretNames names)
 
     /// <summary>The published login of an application or a person; null when there is none.</summary>
     public async Task<ClusterCredentials?> CredentialsAsync(string account, CancellationToken cancellation) =>
-        (await store.ReadAsync(names.Login(account), cancellation))?.Split(':', 2) switch
+        CredentialsOf(account, await store.ReadAsync(names.Login(account), cancellation));
+
+    /// <param name="published">The value of the login's parameter, or null if it does not exist.</param>
+    public ClusterCredentials? CredentialsOf(string account, string? published) =>
+        published?.Split(':', 2) switch
         {
             null => null,
             [var user, var password] when user == $"{account}-a" || user == $"{account}-b" => new(user, password),

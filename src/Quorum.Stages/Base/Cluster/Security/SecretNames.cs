@@ -49,11 +49,14 @@ internal sealed record SecretNames(string Path, string ClusterName)
 
     public string HttpsCa(string id) => $"{Https(id)}/ca";
 
+    /// <summary>Folder of the passwords of all users except the superuser.</summary>
+    public string Users => $"{Path}/users";
+
     /// <summary>Name of the role's present user. Changing it switches user and password at once.</summary>
     /// <param name="role"><c>deploy</c>, <c>smoke</c>, <c>drill</c> or <c>metrics</c>.</param>
-    public string ActiveUser(string role) => $"{Path}/users/{role}";
+    public string ActiveUser(string role) => $"{Users}/{role}";
 
-    public string UserPassword(string user) => $"{Path}/users/{user}";
+    public string UserPassword(string user) => $"{Users}/{user}";
 
     /// <summary>Folder of the logins of applications and people.</summary>
     public string Logins => $"{Path}/logins";

@@ -27,6 +27,9 @@ internal sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, 
         var tasks = _cluster.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
         var ready = await ReadyInstancesAsync(cancellation);
         var byName = (await services).ToDictionary(service => service.ServiceName, StringComparer.Ordinal);
+
+        // The loop below then finds each revision in the reader's cache.
+        await _cluster.DefinitionsAsync(byName.Values.Select(service => service.TaskDefinition).OfType<string>(), cancellation);
         var bySlot = (await tasks).ToLookup(task => task.Group ?? "", StringComparer.Ordinal);
         var slots = ImmutableArray.CreateBuilder<SlotService>(goal.Slots.Length);
         foreach (var slot in goal.Slots)

@@ -25,7 +25,7 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     public IReadOnlyList<Change> AppliedBeforeTheRoll => Deployer.AppliedBeforeTheRoll;
 
-    private DeclarationsPlanner Planner => new(context.Settings, _declared);
+    private DeclarationsPlanner Planner => new(context.Settings, _declared, new(() => context.ImageSource.NodeImage));
 
     private DeclarationsDeployer Deployer => field ??= new(context, _declared);
 
@@ -57,7 +57,7 @@ internal sealed class ClusterDeclarations(StageContext context)
     /// <param name="cluster">The cluster to compare with, or null if there is none.</param>
     public Task<DeclaredPlan> PlanAsync(
         ProvisionedCluster? cluster, CancellationToken cancellation, bool isNew = false, bool keepsImage = false) =>
-        Planner.PlanAsync(cluster, isNew, keepsImage, cancellation);
+        Planner.PlanAsync(cluster, isNew, keepsImage, probesLogins: true, cancellation);
 
     /// <summary>Runs the same checks on the files as Plan does. Deploy calls this before it changes anything.</summary>
     /// <param name="digest">The digest of the image to deploy, or null if the registry does not have it.</param>
@@ -85,7 +85,8 @@ internal sealed class ClusterDeclarations(StageContext context)
             // The cluster cannot be read, but a later stage may repair it. Check the files without the cluster.
         }
 
-        var plan = await PlanAsync(cluster, cancellation, isNew, keepsImage);
+        // The passwords are tested later, when the deployment applies the folder.
+        var plan = await Planner.PlanAsync(cluster, isNew, keepsImage, probesLogins: false, cancellation);
         return plan.Warnings;
     }
 

@@ -4,7 +4,6 @@ using Quorum.Base.Cluster.Security;
 using Quorum.Base.Input.Settings;
 using Quorum.Features.Declarations.Fit;
 using Quorum.Features.Declarations.Simulation;
-using Quorum.Features.Images;
 using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Rollout;
@@ -12,14 +11,16 @@ using Quorum.Rollout;
 namespace Quorum.Features.Declarations.Deploying;
 
 /// <summary>Writes the part of a plan that shows what applying <c>cluster/</c> would change.</summary>
-internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
+/// <param name="image">The planned image, which is read only if a check needs it.</param>
+internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared, Lazy<NodeImage> image)
 {
     private const string NoClusterReason = "there is no cluster to compare with, so every definition in cluster/ is listed";
 
     /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
+    /// <param name="probesLogins">Whether to test the passwords. A broken one adds a change, but no warning or refusal.</param>
     /// <exception cref="StageException">A file is refused.</exception>
     public async Task<DeclaredPlan> PlanAsync(
-        ProvisionedCluster? cluster, bool isNewCluster, bool keepsImage, CancellationToken cancellation)
+        ProvisionedCluster? cluster, bool isNewCluster, bool keepsImage, bool probesLogins, CancellationToken cancellation)
     {
         if (cluster is null) return PlanWithoutCluster(NoClusterReason, isNewCluster);
 
@@ -27,7 +28,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (readError is not null) return PlanWithoutCluster(readError, isNewCluster && readError == NoClusterReason);
         if (content is null) return DeclaredPlan.Empty;
 
-        var couldProbeLogins = await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
+        var couldProbeLogins = probesLogins && await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
         List<string> notCompared = couldProbeLogins
             ? []
             : ["not compared: the users' passwords, because this run cannot read them from SSM or the cluster did not respond"];
@@ -119,7 +120,6 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     private ILookup<bool, string> FindIncompatibilities(ClusterContent content)
     {
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-        var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).NodeImage);
         var planned = new PlannedCluster(settings.Infra.Slots, version, image);
         return new CompatibilityCheck(planned, content, declared).FindIncompatibilities()
             .ToLookup(problem => problem.IsRefused, problem => $"{problem}");

@@ -43,7 +43,7 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
 
         // A plugin could add a field type or analyzer that the running nodes reject as unknown. Assume that any customized image may
         // contain a plugin.
-        var source = PlannedImage.ReadSource(context.Settings);
+        var source = context.ImageSource;
         var dockerfile = Encoding.UTF8.GetString(source.Context.Dockerfile);
         var mayHavePlugins = !source.Attributes.IsComplete || Mentions(dockerfile, ["elasticsearch-plugin"]);
         return new(changesVersion, ChangesImage: true, mayHavePlugins, changesScripting);

@@ -1,5 +1,6 @@
 using System.Net;
 using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
 using Quorum.Features.Logins;
@@ -12,11 +13,6 @@ namespace Quorum.Features.Declarations.Deploying;
 /// </summary>
 internal static class LoginProbe
 {
-    /// <summary>
-    /// How many logins are tested in parallel. Each password check takes a tenth of a second, and longer through RunCommand.
-    /// </summary>
-    private const int MaxConcurrency = 8;
-
     /// <summary>Adds the logins that do not work to <see cref="ClusterContent.BrokenLogins"/>.</summary>
     /// <returns>False if this run has no permission to read the logins, or the cluster did not respond.</returns>
     public static async Task<bool> ProbeAsync(
@@ -41,13 +37,14 @@ internal static class LoginProbe
 
             // Use a node that has just accepted Quorum's own login, so that a 401 can only mean a wrong password.
             await smokeClient.AuthenticateAsync(cancellation);
-            foreach (var batch in users.Chunk(MaxConcurrency))
+            var node = smokeClient.CurrentNode;
+            var parameters = users.Select(user => cluster.Secrets.Names.Login(user.Id.Name));
+            var logins = users.Zip(await cluster.Secrets.Store.ReadAllAsync(parameters, cancellation));
+            var reasons = await Concurrently.SelectAsync(
+                logins, each => WhyBrokenAsync(cluster, smokeLogin, node, each.First, each.Second, cancellation), cancellation);
+            foreach (var (user, why) in users.Zip(reasons))
             {
-                var checks = batch.Select(user => WhyBrokenAsync(cluster, smokeLogin, smokeClient.CurrentNode, user, cancellation));
-                foreach (var (user, why) in batch.Zip(await Task.WhenAll(checks)))
-                {
-                    if (why is not null) content.BrokenLogins[user.Id] = why;
-                }
+                if (why is not null) content.BrokenLogins[user.Id] = why;
             }
 
             return true;
@@ -59,9 +56,9 @@ internal static class LoginProbe
     }
 
     private static async Task<string?> WhyBrokenAsync(
-        ProvisionedCluster cluster, ClusterLogin smokeLogin, Uri node, Definition user, CancellationToken cancellation)
+        ProvisionedCluster cluster, ClusterLogin smokeLogin, Uri node, Definition user, string? published, CancellationToken cancellation)
     {
-        var ssmCredentials = await cluster.Secrets.Logins.CredentialsAsync(user.Id.Name, cancellation);
+        var ssmCredentials = cluster.Secrets.Logins.CredentialsOf(user.Id.Name, published);
         if (ssmCredentials is null) return "its login is missing in SSM";
         if (user.DisabledUsers.Contains(ssmCredentials.User)) return null;
 

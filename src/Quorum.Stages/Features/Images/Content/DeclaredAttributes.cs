@@ -1,6 +1,5 @@
-using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 using Quorum.Rollout;
-using Quorum.Rollout.Observing;
 
 namespace Quorum.Features.Images.Content;
 
@@ -10,17 +9,16 @@ namespace Quorum.Features.Images.Content;
 /// </summary>
 internal static class DeclaredAttributes
 {
-    public static Goal Add(Goal goal, QuorumSettings settings)
+    public static Goal Add(Goal goal, StageContext context)
     {
-        var imageAttributes = new Lazy<PlannedAttributes>(() => PlannedImage.ReadSource(settings).Attributes);
-        var attributesBySlot = settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => slot.Attributes);
+        var attributesBySlot = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => slot.Attributes);
         return new(goal.ClusterName, goal.Slots.Select(WithAttributes));
 
         RollSlot WithAttributes(RollSlot slot)
         {
             if (!attributesBySlot.TryGetValue(slot.Name, out var slotAttributes)) return slot;
 
-            return slot with { Attributes = new(() => imageAttributes.Value.With(slotAttributes)) };
+            return slot with { Attributes = new(() => context.ImageSource.Attributes.With(slotAttributes)) };
         }
     }
 }
