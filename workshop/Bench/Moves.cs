@@ -8,7 +8,7 @@ internal static class Moves
 {
     private const string Heading = "Write pause when moving from 7.17 to 3 real nodes";
     private const string OldImage = "quorum.test/elasticsearch:7.17.29";
-    private const double TargetRatio = 2;
+    private const double TargetRatio = 3;
 
     private static readonly TimeSpan PairLimit = TimeSpan.FromMinutes(15);
 

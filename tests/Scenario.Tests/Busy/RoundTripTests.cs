@@ -57,6 +57,22 @@ public sealed class RoundTripTests : LifecycleScenario
         Assert.DoesNotContain("quorum_", await Lab.SendAsync("GET", "/logs/_settings"));
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task LastRound_OfOneChangedIndex_ReadsAllSettingsOnlyBeforeAndAfterTheRestore()
+    {
+        const int maxUntilWrites = 23;
+        await using var old = await OldLab.StartNextToAsync(Lab);
+        foreach (var day in (int[])[1, 2, 3]) await old.Client.SendAsync("PUT", $"/daily-{day}", """{"aliases":{"days":{}}}""");
+        await MoveAsync(old, "");
+        await old.Client.SendAsync("PUT", "/daily-3/_doc/late", "{}");
+
+        var (trips, untilWrites) = await MoveAsync(old, "--move-last");
+
+        RequireAtMost(maxUntilWrites, untilWrites, trips);
+        Assert.Equal(2, trips.CallsOfFirst(untilWrites).Count(call => call.Contains("/*,-.*/_settings", StringComparison.Ordinal)));
+    }
+
     [Theory]
     [MemberData(nameof(ChangedSizes))]
     public async Task LastRound_OfChangedIndicesWithFilteredAliases_NeedsFewRoundTrips(int count, int maxRoundTrips)

@@ -11,7 +11,7 @@ namespace Quorum.Operations.Moving;
 /// </summary>
 internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<string> warn, CancellationToken cancellation)
 {
-    public async Task AddAliasesAsync()
+    public async Task RunAsync(IEnumerable<IndexSettings> copies)
     {
         if (plan.OldCluster is null)
         {
@@ -21,12 +21,20 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
             return;
         }
 
+        // A copy has no policy, so its progress cannot change meanwhile. Aliases come before policies, because a policy may need an alias.
+        var progressRead = client.IlmProgressAsync(cancellation);
+        await Task.WhenAll(AddAliasesAsync(plan.OldCluster), progressRead);
+        await RecordPoliciesAsync(copies, await progressRead);
+    }
+
+    private async Task AddAliasesAsync(OldState old)
+    {
         // Check again that the alias names are free. If an application has written to one of those names on this cluster in the meantime,
         // Elasticsearch has created an index with that name.
         var (aliasesRead, namesRead) = (client.AliasesAsync(cancellation), client.NamesInUseAsync(cancellation));
         await Task.WhenAll(aliasesRead, namesRead);
         var target = plan.Target with { Aliases = await aliasesRead, Names = await namesRead };
-        var aliases = new AliasPlan(plan with { Target = target }, plan.OldCluster);
+        var aliases = new AliasPlan(plan with { Target = target }, old);
         if (aliases.Obstacles.Count > 0)
             throw MoveRefusedException.For(
                 "The moved indices still refuse writes, because their aliases cannot be added. These names are taken:",
@@ -40,11 +48,8 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
     /// Notes each original's policy on its copy. <see cref="RestoredLifecycles"/> attaches it if that is safe. A copy about which ILM knows
     /// nothing gets no mark, because each change of an index lengthens the pause in writes.
     /// </summary>
-    public async Task RecordPoliciesAsync(IEnumerable<IndexSettings> copies)
+    private async Task RecordPoliciesAsync(IEnumerable<IndexSettings> copies, Dictionary<string, IlmProgress> progress)
     {
-        if (plan.OldCluster is null) return;
-
-        var progress = await client.IlmProgressAsync(cancellation);
         var withLifecycleSettings = copies.Where(HasLifecycleSettings).Select(copy => copy.Name).ToHashSet();
         var changes =
             from original in plan.Originals

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Operations.Restore.Choice;
 
@@ -50,7 +51,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
         where !JsonNode.DeepEquals(wanted, Copy.Definition.Settings[setting]) && !IsNeverCopied(setting) && !DependsOnNodes(setting)
         select KeyValuePair.Create(setting, wanted?.DeepClone());
 
-    public static bool IsNeverCopied(string setting) => NeverCopied.Any(pattern => MoveRequest.Matches(pattern, setting));
+    public static bool IsNeverCopied(string setting) => NeverCopied.Any(pattern => RestoreSelection.Matches(pattern, setting));
 
     /// <summary>
     /// Returns the mappings to send. Elasticsearch merges mappings, so a removed runtime field must be set to null explicitly.

@@ -48,7 +48,7 @@ internal sealed record MoveInCommand(
     {
         var client = await ClientAsync(run);
         var lifecycles = new RestoredLifecycles(run, client);
-        MoveRound? finishedRound = null;
+        MoveRound? startedRound = null;
         try
         {
             var outcome = MoveGiveUp is not null
@@ -59,14 +59,14 @@ internal sealed record MoveInCommand(
             outcome = outcome.Warn(await lifecycles.ResumePoliciesAsync());
             if (!MoveLast) return outcome;
 
-            var sourceIndices = finishedRound?.SourceIndices ?? [];
+            var sourceIndices = startedRound?.SourceIndices ?? [];
             var check = new ResultCheck(client, run.Cancellation)
             {
                 MayBeReadOnly = true,
                 IsLikeItsOriginal = _ => MoveOldCluster is not null,
                 SourceIndices = sourceIndices,
             };
-            var moved = lifecycles.Released.Where(Request.Selects).Union(finishedRound?.FinishedIndices ?? []);
+            var moved = lifecycles.Released.Where(Request.Selects).Union(startedRound?.FinishedIndices ?? []);
             var problems = await check.RunAsync([.. moved]);
             return ResultCheck.Conclude(run, outcome, problems, (message, remedy) => new MoveRefusedException(message, remedy));
         }
@@ -76,11 +76,10 @@ internal sealed record MoveInCommand(
             throw;
         }
 
-        async Task<StageOutcome> RunRoundAsync(MoveRound round)
+        Task<StageOutcome> RunRoundAsync(MoveRound round)
         {
-            var outcome = await round.RunAsync();
-            finishedRound = round;
-            return outcome;
+            startedRound = round;
+            return round.RunAsync();
         }
     }
 

@@ -13,23 +13,24 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
 {
     private string Repository => source.Repository.Name;
 
-    public async Task<MovePlan> ReadAsync(OldCluster? old)
+    /// <param name="knownIndices">The settings of all indices of this cluster, if the caller has just read them.</param>
+    public async Task<MovePlan> ReadAsync(OldCluster? old, IReadOnlyList<IndexSettings>? knownIndices)
     {
         // Send these requests in parallel to shorten the downtime: applications cannot write during the final run of a migration.
         var oldStateTask = old?.ReadAsync(request, cancellation);
         var localIndicesTask = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
         var snapshotsTask = ListSnapshotsAsync();
-        var targetTask = RestoreSite.ReadAsync(client, cancellation);
+        var targetTask = RestoreSite.ReadAsync(client, cancellation, knownIndices);
         await Task.WhenAll(oldStateTask ?? Task.CompletedTask, localIndicesTask ?? Task.CompletedTask, snapshotsTask, targetTask);
 
         var chosen = MoveSnapshot.Choose(await snapshotsTask, request);
         var target = await targetTask;
-        MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), target.Oldest);
+        MoveSnapshot.RequireReadable(chosen, target.Oldest);
 
-        var snapshotWithSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
-        var primaries = await client.PrimaryStatisticsAsync(
-            target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
-        return new(request, source.Key, snapshotWithSizes.Single(), target, primaries)
+        var sizesTask = client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
+        var primariesTask = client.PrimaryStatisticsAsync(target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
+        await Task.WhenAll(sizesTask, primariesTask);
+        return new(request, source.Key, (await sizesTask).Single(), target, await primariesTask)
         {
             OldCluster = oldStateTask is null ? null : await oldStateTask,
             LocalIndices = localIndicesTask is null ? [] : await localIndicesTask,
@@ -59,12 +60,5 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
                 $"check the bucket's region, policy and encryption key: {Advice.Docs("move-in")}\n"
                     + $"if OpenSearch took the snapshots, see {MoveSnapshot.OpenSearchPage}");
         }
-    }
-
-    private async Task<long> VersionIdAsync(string snapshot)
-    {
-        var path = $"/_snapshot/{Repository}/{Uri.EscapeDataString(snapshot)}?filter_path=snapshots.version_id";
-        var response = await client.DefinitionsAsync(path, cancellation);
-        return (long?)response?["snapshots"]?[0]?["version_id"] ?? 0;
     }
 }

@@ -1,4 +1,3 @@
-using System.IO.Enumeration;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
@@ -72,16 +71,13 @@ internal sealed record MoveRequest(
         }
     }
 
-    public static bool Matches(string pattern, string name) =>
-        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
-
     /// <summary>Returns whether the index is selected. Internal indices of Elasticsearch, Kibana and Quorum are never selected.</summary>
     public bool Selects(string name)
     {
         var originalName = IndexNameVariants.OriginalName(name);
         return RestoreSelection.IsUserData(originalName) && Indices.Any(MatchesIndex) && !Except.Any(MatchesIndex);
 
-        bool MatchesIndex(string pattern) => Matches(pattern, name) || Matches(pattern, originalName);
+        bool MatchesIndex(string pattern) => RestoreSelection.Matches(pattern, name) || RestoreSelection.Matches(pattern, originalName);
     }
 
     /// <summary>Returns whether ILM was still building the index from another one that is moved.</summary>

@@ -4,7 +4,6 @@ using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster;
 using Quorum.Base.Running;
 using Quorum.Features.Snapshots.Choice;
-using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
 using Quorum.Operations.Restore.Choice;
 using Quorum.Operations.Restore.Steps;
@@ -44,7 +43,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     public async Task<StageOutcome> PreviewAsync()
     {
-        var (plan, _) = await PlanAsync(isPreview: true);
+        var (plan, _) = await PlanAsync(isPreview: true, knownIndices: null);
         var pending = plan.IndicesToRestore is [] ? "no new documents" : RestoreSelection.Listed(plan.IndicesToRestore);
         var summary = $"would restore {pending} from snapshot {plan.Snapshot.Snapshot}";
         return StageOutcome.Planned(Name, summary).With([.. _warnings]).Warn(plan.Gaps);
@@ -54,24 +53,26 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         if (await HasBegunToUnblockAsync())
         {
-            await AllowWritesAsync();
+            await AllowWritesAsync(await client.IndexSettingsAsync(run.Cancellation));
             var completionOutcome = await ReportCompletionAsync(
                 "finished the interrupted last round; the moved indices now accept writes, "
                     + "except any that inherited a write block from the old cluster");
             return completionOutcome.Warn("any writes that the old cluster received after the interrupted round were not copied");
         }
 
-        await MovedIndices.FinishInterruptedAsync();
-        var (plan, findings) = await PlanAsync(isPreview: false);
+        var indices = await MovedIndices.FinishInterruptedAsync();
+        var (plan, findings) = await PlanAsync(isPreview: false, indices);
         SourceIndices = [.. plan.Snapshot.Indices, .. plan.OldCluster?.Indices.Keys ?? []];
         var failed = await MovedIndices.RestoreAsync(plan, run.Progress);
+        indices = await MovedIndices.RemoveArchivedAsync();
         await RequireNoObstaclesAsync(
             plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
 
         var origins = await client.RestoredShardsAsync(plan.IndicesToRestore, run.Cancellation);
         var diffs = await ReadDiffsAsync(plan);
         var resyncedIndices = await Sync.SyncSettingsAsync(diffs, findings.UnknownSettings);
-        var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
+        if (resyncedIndices.Count > 0) indices = await client.IndexSettingsAsync(run.Cancellation);
+        var copies = indices.IntersectBy(plan.Indices, index => index.Name).ToList();
         await CheckCopiesAsync(plan, copies, findings);
 
         var outcome = request.IsFinalRound
@@ -93,10 +94,10 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         return false;
     }
 
-    private async Task<(MovePlan Plan, MoveFindings Findings)> PlanAsync(bool isPreview)
+    private async Task<(MovePlan Plan, MoveFindings Findings)> PlanAsync(bool isPreview, IReadOnlyList<IndexSettings>? knownIndices)
     {
         run.Progress.Report(new("plan", "reading", Detail: request.From));
-        var plan = await new MoveReader(client, source, request, run.Cancellation).ReadAsync(old);
+        var plan = await new MoveReader(client, source, request, run.Cancellation).ReadAsync(old, knownIndices);
         var findings = await MoveFindings.ReadAsync(plan, client, old, run.Context.Artifacts, run.Cancellation);
         List<Obstacle> obstacles = isPreview || request.IsFinalRound
             ? [.. findings.Obstacles, .. findings.LastRoundProblems]
@@ -169,7 +170,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await AwaitReplicasAsync(plan);
 
         var pending = plan.IndicesToRestore;
-        var size = RestoreSite.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
+        var size = Words.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
         var copiedText = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
         var outcome = pending.Count + resyncedIndices.Count + plan.DeletedAtSource.Count == 0
             ? StageOutcome.Unchanged(Name, $"the selected indices are already up to date with snapshot {plan.Snapshot.Snapshot}")
@@ -197,16 +198,13 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
             Warn($"the old cluster was not compared with the moved indices, because --move-old-cluster is not set; "
                 + $"writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");
 
-        // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
-        // because a policy may need an alias.
+        // Delete indices before adding aliases, because an alias may reuse a deleted index's name.
         await client.DeleteIndicesAsync(plan.DeletedAtSource, run.Cancellation);
-        var cutover = new Cutover(client, plan, Warn, run.Cancellation);
-        await cutover.AddAliasesAsync();
-        await cutover.RecordPoliciesAsync(copies);
+        await new Cutover(client, plan, Warn, run.Cancellation).RunAsync(copies);
 
-        await MovedIndices.RecordRemovedBlocksAsync(plan, copies);
+        var indices = await MovedIndices.RecordRemovedBlocksAsync(plan, copies);
         await run.Work.RecordGoalAsync($"{UnblockGoalPrefix}{copies.Count}");
-        await AllowWritesAsync();
+        await AllowWritesAsync(indices);
 
         foreach (var line in await comparison.ReportLinesAsync()) run.Output.Say(line);
         var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
@@ -226,13 +224,13 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>Ends the pause in writes, and says so at once, because handing the indices to ILM can take much longer.</summary>
-    private async Task AllowWritesAsync()
+    private async Task AllowWritesAsync(IEnumerable<IndexSettings> indices)
     {
         var cluster = await run.ClusterAsync();
         var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
         var address = await EmbeddedNetwork.ReachableUrlAsync(run.Settings, endpoint ?? client.Nodes[0], run.Cancellation);
 
-        FinishedIndices = await MovedIndices.MakeWritableAsync();
+        FinishedIndices = await MovedIndices.MakeWritableAsync(indices);
         run.Output.Say($"Writes may begin now, {ElapsedText} after this round started. Let this command finish meanwhile.");
         run.Output.Say($"Address: {address.GetLeftPart(UriPartial.Authority)}");
     }

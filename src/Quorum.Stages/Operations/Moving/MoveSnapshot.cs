@@ -36,9 +36,9 @@ internal static class MoveSnapshot
         return chosen;
     }
 
-    public static void RequireReadable(SnapshotContent snapshot, long versionId, ElasticsearchVersion localVersion)
+    public static void RequireReadable(SnapshotContent snapshot, ElasticsearchVersion localVersion)
     {
-        if ((versionId & OpenSearchBit) != 0) throw OpenSearchRefusal($"The cluster that took {snapshot.Snapshot}");
+        if ((snapshot.VersionId & OpenSearchBit) != 0) throw OpenSearchRefusal($"The cluster that took {snapshot.Snapshot}");
 
         var version = ElasticsearchVersion.Parse(snapshot.Version);
         var isTooOld = version.IsKnown && version.Major < localVersion.Major - 1;
@@ -56,7 +56,7 @@ internal static class MoveSnapshot
     private static void RequirePatternsMatch(SnapshotContent snapshot, MoveRequest request)
     {
         var availableNames = (request with { Indices = ["*"], Except = [] }).NamesIn(snapshot);
-        var unmatched = request.Indices.Where(pattern => !availableNames.Exists(name => MoveRequest.Matches(pattern, name))).ToList();
+        var unmatched = request.Indices.Where(pattern => !availableNames.Exists(name => RestoreSelection.Matches(pattern, name))).ToList();
         if (unmatched.Count == 0 && availableNames.Exists(request.Selects)) return;
 
         var missingText = unmatched.Count == 0 ? "left to move after the exclusions" : RestoreSelection.Listed(unmatched);

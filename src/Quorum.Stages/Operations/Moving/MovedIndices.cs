@@ -36,20 +36,24 @@ internal sealed class MovedIndices(
     /// Opens the copied indices that an interrupted MoveIn run left closed, and waits for that run's restores to finish. Quorum can inspect
     /// an index only when its primary shards are running.
     /// </summary>
-    public async Task FinishInterruptedAsync()
+    /// <returns>The settings of all indices afterwards.</returns>
+    public async Task<IReadOnlyList<IndexSettings>> FinishInterruptedAsync()
     {
-        var marked = await ReadMarkedIndicesAsync();
-        await RemoveArchivedAsync(marked);
-        var interrupted = marked.FindAll(each => each.Index.IsClosed || each.Mark.WriteCount is null);
-        if (interrupted.Count == 0) return;
+        var indices = await RemoveArchivedAsync();
+        var interrupted = MarkedAmong(indices).FindAll(each => each.Index.IsClosed || each.Mark.WriteCount is null);
+        if (interrupted.Count == 0) return indices;
 
         // Wait for the interrupted run's restores, but do not fail if one of them did. This run checks every index again later.
         await ReopenAsync();
         await AwaitPrimariesAsync([.. interrupted.Select(each => each.Index.Name)]);
         await RecordRestoredAsync(snapshot: null);
+        return await client.IndexSettingsAsync(cancellation);
     }
 
-    /// <summary>Restores the indices that are missing or out of date on this cluster, and waits for their primary shards.</summary>
+    /// <summary>
+    /// Restores the indices that are missing or out of date on this cluster, and waits for their primary shards. Call
+    /// <see cref="RemoveArchivedAsync"/> before any change of their settings.
+    /// </summary>
     /// <returns>The cause and the suggested fix for each index that could not be restored.</returns>
     public async Task<List<Obstacle>> RestoreAsync(MovePlan plan, IProgress<StageProgress> progress)
     {
@@ -68,9 +72,20 @@ internal sealed class MovedIndices(
         if (refused.Count > 0) await ReopenAsync();
         else await client.WaitAsync("wait_for_status=green", GreenWaitTimeout, cancellation, pending[0]);
 
-        var failed = await AwaitPrimariesAsync(pending);
-        await RemoveArchivedAsync(await ReadMarkedIndicesAsync());
-        return [.. refused, .. failed];
+        return [.. refused, .. await AwaitPrimariesAsync(pending)];
+    }
+
+    /// <returns>The settings of all indices afterwards.</returns>
+    public async Task<IReadOnlyList<IndexSettings>> RemoveArchivedAsync()
+    {
+        var indices = await client.IndexSettingsAsync(cancellation);
+        var archived = MarkedAmong(indices).SelectMany(each => each.Index.All.Keys, (each, setting) => (each.Index.Name, Setting: setting))
+            .Where(each => RestoreSelection.Matches(MoveMark.ArchivedSettings, each.Setting))
+            .ToLookup(each => each.Name, each => each.Setting);
+        RemovedArchivedSettings.UnionWith(archived.SelectMany(settings => settings));
+
+        var removal = new JsonObject { [MoveMark.ArchivedSettings] = null };
+        return await ChangeAsync(indices, [.. archived.Select(index => (index.Key, removal))]);
     }
 
     /// <summary>
@@ -102,10 +117,11 @@ internal sealed class MovedIndices(
     public async Task<int> CountUnfinishedAsync() => (await ReadMarkedIndicesAsync()).Count;
 
     /// <summary>Makes the migrated indices writable for applications. MoveIn never changes these indices again.</summary>
-    /// <returns>The names of the indices.</returns>
-    public async Task<List<string>> MakeWritableAsync()
+    /// <param name="indices">The settings of this cluster's indices.</param>
+    /// <returns>The names of the migrated indices.</returns>
+    public async Task<List<string>> MakeWritableAsync(IEnumerable<IndexSettings> indices)
     {
-        var marked = await ReadMarkedIndicesAsync();
+        var marked = MarkedAmong(indices);
         await client.ChangeSettingsOfAsync(marked.Select(each => (each.Index.Name, CompletionOf(each.Mark))), cancellation);
         return marked.ConvertAll(each => each.Index.Name);
 
@@ -121,14 +137,12 @@ internal sealed class MovedIndices(
     /// Updates Quorum's note of which copied indices must stay read-only after the migration. An index no longer must if its write block
     /// was removed on the old cluster. This method changes no write block itself.
     /// </summary>
-    public Task RecordRemovedBlocksAsync(MovePlan plan, IEnumerable<IndexSettings> copies)
+    /// <returns>The settings of the indices afterwards.</returns>
+    public Task<IReadOnlyList<IndexSettings>> RecordRemovedBlocksAsync(MovePlan plan, IReadOnlyList<IndexSettings> copies)
     {
-        var changes =
-            from index in copies
-            let mark = MoveMark.Of(index, source.Key)
-            where mark is { StaysReadOnly: true } && !plan.IsOriginalReadOnly(index.Name)
-            select (index.Name, (mark with { StaysReadOnly = false }).ToSettings());
-        return client.ChangeSettingsOfAsync(changes, cancellation);
+        var changes = MarkedAmong(copies).Where(each => each.Mark.StaysReadOnly && !plan.IsOriginalReadOnly(each.Index.Name))
+            .Select(each => (each.Index.Name, (each.Mark with { StaysReadOnly = false }).ToSettings()));
+        return ChangeAsync(copies, [.. changes]);
     }
 
     /// <summary>
@@ -200,15 +214,11 @@ internal sealed class MovedIndices(
         await client.DeleteIndicesAsync(halfRestored.Select(each => each.Index.Name), cancellation);
     }
 
-    private Task RemoveArchivedAsync(List<(IndexSettings Index, MoveMark Mark)> marked)
+    /// <returns>The settings afterwards. They are read again only after a change, because a read lengthens the pause in writes.</returns>
+    private async Task<IReadOnlyList<IndexSettings>> ChangeAsync(IReadOnlyList<IndexSettings> indices, List<(string, JsonObject)> changes)
     {
-        var archived = marked.SelectMany(each => each.Index.All.Keys, (each, setting) => (each.Index.Name, Setting: setting))
-            .Where(each => MoveRequest.Matches(MoveMark.ArchivedSettings, each.Setting))
-            .ToList();
-        RemovedArchivedSettings.UnionWith(archived.Select(each => each.Setting));
-
-        var indices = archived.Select(each => each.Name).Distinct();
-        return client.ChangeSettingsOfAsync(indices, new() { [MoveMark.ArchivedSettings] = null }, cancellation);
+        await client.ChangeSettingsOfAsync(changes, cancellation);
+        return changes is [] ? indices : await client.IndexSettingsAsync(cancellation);
     }
 
     private async Task ReopenAsync()
@@ -218,8 +228,11 @@ internal sealed class MovedIndices(
     }
 
     private async Task<List<(IndexSettings Index, MoveMark Mark)>> ReadMarkedIndicesAsync() =>
+        MarkedAmong(await client.IndexSettingsAsync(cancellation));
+
+    private List<(IndexSettings Index, MoveMark Mark)> MarkedAmong(IEnumerable<IndexSettings> indices) =>
     [
-        .. from index in await client.IndexSettingsAsync(cancellation)
+        .. from index in indices
            let mark = MoveMark.Of(index, source.Key)
            where mark is not null && request.Selects(index.Name)
            select (index, mark),

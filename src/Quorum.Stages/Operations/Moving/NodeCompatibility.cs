@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Sharing;
+using static Quorum.Features.Snapshots.Choice.RestoreSelection;
 
 namespace Quorum.Operations.Moving;
 
@@ -74,7 +75,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         // The space after "]" in the pattern matters. For a setting that it does not know, Elasticsearch adds a hint: "unknown setting
         // [x] please check ...". For a setting that is only forbidden on new indices, it adds nothing.
         var error = await TemplateErrorAsync(new() { ["settings"] = new JsonObject { [name] = value.DeepClone() } });
-        return MoveRequest.Matches($"*unknown setting [*{name}] *", error ?? "") ? name : null;
+        return Matches($"*unknown setting [*{name}] *", error ?? "") ? name : null;
     }
 
     private async Task<List<Obstacle>> CheckFiltersOfAsync(IGrouping<IndexDescription, Filter> indexFilters)
@@ -132,7 +133,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         return new() { ["settings"] = new JsonObject(settings), ["mappings"] = mappings, ["aliases"] = aliases };
     }
 
-    private static bool MatchesAny(string[] patterns, string setting) => patterns.Any(pattern => MoveRequest.Matches(pattern, setting));
+    private static bool MatchesAny(string[] patterns, string setting) => patterns.Any(pattern => Matches(pattern, setting));
 
     private sealed record Filter(IndexDescription Index, string Alias, JsonNode Query);
 }

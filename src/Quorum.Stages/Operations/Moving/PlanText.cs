@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
 using Quorum.Operations.Restore.Choice;
 using static Quorum.Features.Snapshots.Choice.RestoreSelection;
@@ -20,7 +19,7 @@ internal static class PlanText
         {
             var detail = plan.DetailOf(index);
             var verb = plan.MarkOf(index) is null ? "restore" : "update";
-            yield return $"  {verb,-7} {index}: {Words.Count(detail.ShardCount, "shard")}, {RestoreSite.Size(detail.SizeInBytes)}";
+            yield return $"  {verb,-7} {index}: {Words.Count(detail.ShardCount, "shard")}, {Words.Size(detail.SizeInBytes)}";
         }
 
         var all = AllNames(plan);
@@ -68,8 +67,7 @@ internal static class PlanText
             yield return $"this cluster's nodes do not know the setting {setting}, so it is removed from {Listed(indices)}";
         }
 
-        foreach (var limitation in BehaviourWarnings(plan)) yield return limitation;
-        foreach (var limitation in new AliasPlan(plan, old).Limitations) yield return limitation;
+        foreach (var limitation in BehaviourWarnings(plan).Concat(new AliasPlan(plan, old).Limitations)) yield return limitation;
     }
 
     /// <summary>Returns warnings for the indices that will behave differently on this cluster or will stay read-only.</summary>

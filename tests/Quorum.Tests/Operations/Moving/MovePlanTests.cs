@@ -83,15 +83,27 @@ public sealed class MovePlanTests
     public void DataStream_IsRefused_WithTheCommandThatBringsIt() =>
         Assert.Matches("^logs: .*RestoreData .*--restore-indices logs", ObstacleText(Plan(".ds-logs-2026.01.01-000001")));
 
+    [Fact]
+    public async Task Snapshot_ThatOpenSearchTook_IsRecognizedInTheListing()
+    {
+        const string listing = """{"snapshots":[{"snapshot":"a","state":"SUCCESS","indices":[],"version_id":136327827}]}""";
+        var node = new StubHandler((_, _) => Task.FromResult(new HttpResponseMessage { Content = new StringContent(listing) }));
+        var client = new ElasticsearchClient(new(node), [new("http://127.0.0.1:1")], LongTimeouts.Client);
+
+        var snapshot = await client.ContentsOfAsync("old", ElasticsearchClient.AllSnapshots, default).SingleAsync();
+
+        Assert.Contains("OpenSearch", Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, default)).Message);
+    }
+
     [Theory]
     [InlineData("2.11.0", 136_327_827, "from-opensearch")]
     [InlineData("8.19.0", 8_536_000, "a version from 8.19.0 up to")]
     [InlineData("6.8.23", 6_082_399, "up to 7.x")]
     public void Snapshot_ThatTheNodesCannotRead_IsRefused(string version, long id, string remedy)
     {
-        var snapshot = Plan("shop").Snapshot with { Version = version };
+        var snapshot = Plan("shop").Snapshot with { Version = version, VersionId = id };
 
-        var refusal = Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, id, new(8, 17, 2)));
+        var refusal = Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, new(8, 17, 2)));
         Assert.Matches(remedy, refusal.Remedy.ToString());
     }
 
@@ -378,7 +390,7 @@ public sealed class MovePlanTests
     [InlineData("8.17.0-8.17.2")]
     [InlineData("")]
     public void Snapshot_OfAReadableOrUnknownVersion_IsNotRefused(string version) =>
-        Assert.Null(Record.Exception(() => MoveSnapshot.RequireReadable(Plan().Snapshot with { Version = version }, 0, new(8, 17, 2))));
+        Assert.Null(Record.Exception(() => MoveSnapshot.RequireReadable(Plan().Snapshot with { Version = version }, new(8, 17, 2))));
 
     [Theory]
     [InlineData(0)]

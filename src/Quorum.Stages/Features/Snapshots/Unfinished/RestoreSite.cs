@@ -1,9 +1,9 @@
-using System.Globalization;
 using System.IO.Enumeration;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Rollout;
+using static Quorum.Foundation.Words;
 
 namespace Quorum.Features.Snapshots.Unfinished;
 
@@ -15,8 +15,6 @@ internal sealed record RestoreSite(
     IReadOnlyDictionary<string, long> Room)
 {
     private const StringSplitOptions ListSplitOptions = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
-
-    private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB"];
 
     public ElasticsearchVersion Oldest => Nodes.Min(node => ElasticsearchVersion.Parse(node.Version));
 
@@ -35,32 +33,29 @@ internal sealed record RestoreSite(
     /// <summary>The restore rate of each data node, in bytes per second.</summary>
     internal IReadOnlyList<long> RestoreRates { get; init; } = [];
 
-    public static async Task<RestoreSite> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
+    /// <param name="knownIndices">The settings of all indices, if the caller has just read them.</param>
+    public static async Task<RestoreSite> ReadAsync(
+        ElasticsearchClient client, CancellationToken cancellation, IReadOnlyList<IndexSettings>? knownIndices = null)
     {
         var settings = await client.EffectiveSettingsAsync(cancellation);
+        var indices = (knownIndices ?? await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+        var (names, aliases) = (client.NamesInUseAsync(cancellation), client.AliasesAsync(cancellation));
+        var (stats, shards) = (client.StatsAsync(cancellation), client.ShardsAsync(cancellation));
+        await Task.WhenAll(names, aliases, stats, shards);
+
         var lowWatermark = DiskWatermark.Low(settings);
-        var nodes = settings.Nodes;
-        var indices = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
-        var names = await client.NamesInUseAsync(cancellation);
-
-        var freeBytes = new Dictionary<string, long>();
-        foreach (var node in await client.StatsAsync(cancellation))
-        {
-            var reserved = node.DiskTotalBytes * (1 - lowWatermark.ShareOn(node));
-            var usable = (long)(node.DiskAvailableBytes - reserved ?? 0);
-            freeBytes.Add(node.Name, Math.Max(0, usable));
-        }
-
-        var shards = await client.ShardsAsync(cancellation);
-        var lost = shards
+        var freeBytes = (await stats).ToDictionary(node => node.Name, node => Math.Max(0, UsableBytes(node)));
+        var lost = (await shards)
             .Where(copy => copy is { Primary: true, State: ShardState.Unassigned })
             .Where(copy => copy.UnassignedReason is not ("NEW_INDEX_RESTORED" or "INDEX_CREATED"))
             .GroupBy(copy => copy.Index, copy => copy.Shard)
             .ToDictionary(index => index.Key, index => index.ToArray());
 
-        var aliases = await client.AliasesAsync(cancellation);
+        var nodes = settings.Nodes;
         var rates = nodes.Where(node => node.HoldsData).Select(node => CopyRate.Of(node, settings) ?? long.MaxValue);
-        return new(nodes, indices, names, freeBytes) { LostShardsByIndex = lost, Aliases = aliases, RestoreRates = [.. rates] };
+        return new(nodes, indices, await names, freeBytes) { LostShardsByIndex = lost, Aliases = await aliases, RestoreRates = [.. rates] };
+
+        long UsableBytes(NodeStats node) => (long)(node.DiskAvailableBytes - (node.DiskTotalBytes * (1 - lowWatermark.ShareOn(node))) ?? 0);
     }
 
     /// <summary>Returns the indices that ILM may have renamed or may rename, by the names with which they were created.</summary>
@@ -115,12 +110,6 @@ internal sealed record RestoreSite(
 
     /// <param name="tier">Null means all data nodes.</param>
     public long RoomOf(string? tier) => NodesOf(tier).Sum(node => Room.GetValueOrDefault(node.Name));
-
-    public static string Size(long bytes)
-    {
-        var unit = Math.Min((int)long.Log2(bytes) / 10, Units.Length - 1);
-        return string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, unit):0.#} {Units[unit]}");
-    }
 
     private static IEnumerable<Filter> FiltersOf(IndexSettings? index)
     {

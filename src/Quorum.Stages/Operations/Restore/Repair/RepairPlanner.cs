@@ -120,7 +120,7 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         if (snapshot.StartsWith(UnfinishedRepair.CopyPrefix, StringComparison.Ordinal)) return false;
         if (snapshotName is null) return true;
 
-        return RequestedIndices.Matches(snapshotName, snapshot) || RequestedIndices.Matches($"{snapshotName.TrimEnd('-')}-*", snapshot);
+        return RestoreSelection.Matches(snapshotName, snapshot) || RestoreSelection.Matches($"{snapshotName.TrimEnd('-')}-*", snapshot);
     }
 
     private async Task<SkippedIndex?> FindObstacleAsync(

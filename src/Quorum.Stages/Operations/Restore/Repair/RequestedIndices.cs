@@ -1,8 +1,8 @@
-using System.IO.Enumeration;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
+using static Quorum.Features.Snapshots.Choice.RestoreSelection;
 
 namespace Quorum.Operations.Restore.Repair;
 
@@ -70,16 +70,13 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         }
     }
 
-    public static bool Matches(string pattern, string name) =>
-        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
-
     /// <summary>Returns true if the pattern selects the index. A data stream's name also selects its backing and failure indices.</summary>
     public static bool SelectsName(string pattern, string index)
     {
         var member = $"{pattern}-????.??.??-??????";
         if (pattern == index || Matches($"*.ds-{member}", index) || Matches($".fs-{member}", index)) return true;
 
-        return Matches(pattern, index) && (RestoreSelection.IsUserData(index) || pattern[0] == '.');
+        return Matches(pattern, index) && (IsUserData(index) || pattern[0] == '.');
     }
 
     /// <summary>
@@ -94,7 +91,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
     private static IEnumerable<string> MissingNames(
         string pattern, RestoreRequest request, RestoreSite target, IReadOnlyList<SnapshotContent> snapshots)
     {
-        var candidates = RestoreSelection.Candidates(snapshots, request, target.Oldest);
+        var candidates = Candidates(snapshots, request, target.Oldest);
         var names = SnapshotChoice.NamesFor(pattern, candidates, snapshots);
         var live = target.VariantsByOriginalName();
         return names.Where(name => name != pattern && !target.Names.Contains(name) && !live.Contains(IndexNameVariants.OriginalName(name)));

@@ -131,8 +131,8 @@ internal sealed class RestorePlan
         }
 
         if (Pending.Count > 0)
-            yield return $"  needs   {RestoreSite.Size(_target.Needed(Snapshot, Pending))} of disk space with replicas; "
-                + $"{RestoreSite.Size(_target.RoomOf(null))} is free below the low watermark";
+            yield return $"  needs   {Words.Size(_target.Needed(Snapshot, Pending))} of disk space with replicas; "
+                + $"{Words.Size(_target.RoomOf(null))} is free below the low watermark";
     }
 
     private List<string> Unfinished()
@@ -160,7 +160,7 @@ internal sealed class RestorePlan
 
         var shards = details.Sum(detail => detail.ShardCount);
         var bytes = details.Sum(detail => detail.SizeInBytes);
-        return $"{Words.Count(shards, "shard")}, {RestoreSite.Size(bytes)}";
+        return $"{Words.Count(shards, "shard")}, {Words.Size(bytes)}";
     }
 
     private static string ContentOf(string feature) => feature switch

@@ -11,6 +11,8 @@ namespace Quorum.Base.Clients.Elasticsearch.Client;
 /// <param name="Indices">All its indices, including those of data streams and features.</param>
 internal sealed record SnapshotContent(string Snapshot, string State, IReadOnlyList<string> Indices, string Version = "")
 {
+    public long VersionId { get; init; }
+
     public long StartTimeInMillis { get; init; }
 
     public long EndTimeInMillis { get; init; }
