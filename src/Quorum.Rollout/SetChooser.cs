@@ -45,10 +45,14 @@ internal static class SetChooser
         return others.IsEmpty ? candidates : others;
     }
 
+    /// <returns>-1 if no slot is the elected master.</returns>
+    private static int MastersZone(RollView view) => view.Cluster.ElectedMaster is >= 0 and var elected ? view.Goal.ZoneOf(elected) : -1;
+
     private static SetChoice OneSlot(RollView view, SlotSet candidates)
     {
         Finding? firstBlock = null;
-        foreach (var slot in candidates)
+        // A canary from the elected master's zone leaves one node less to stop with the master, which shortens the pause in writes.
+        foreach (var slot in candidates.AsEnumerable().OrderBy(slot => view.Goal.ZoneOf(slot) != MastersZone(view)))
         {
             if (AllRules.Check(view, SlotSet.Of(slot)) is not { } blocked) return new SetChoice(SlotSet.Of(slot));
             firstBlock ??= blocked;
@@ -63,7 +67,7 @@ internal static class SetChooser
         // The elected master's zone is the last one: each restart of a master is an election.
         // The master is not excluded from voting before its stop. That would shorten the pause of writes from 0.7 s to 0.4 s, but
         // Elasticsearch keeps the number of voters odd, so one of three nodes would be a single point of failure for up to 0.9 s.
-        var (zones, last) = (view.Goal.Zones.Length, view.Cluster.ElectedMaster is >= 0 and var elected ? view.Goal.ZoneOf(elected) : -1);
+        var (zones, last) = (view.Goal.Zones.Length, MastersZone(view));
         for (var after = 1; after <= zones; after++)
         {
             var here = candidates & view.Goal.InZone((last + after) % zones);

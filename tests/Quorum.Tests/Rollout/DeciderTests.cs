@@ -37,6 +37,17 @@ public sealed class DeciderTests
         Assert.Equal("n1", corrected.Expect(A2, back.Cluster.Nodes).NodeOf(1));
     }
 
+    [Theory]
+    [InlineData("es-a1", "es-a2")]
+    [InlineData("es-b1", "es-b2")]
+    [InlineData("es-c1", "es-c2")]
+    public void Canary_WithADataNodeInEachZone_ComesFromTheElectedMastersZone(string master, string canary)
+    {
+        var decision = Decide(Make.Calm(Goal, cluster: cluster => cluster with { ElectedMaster = Goal.IndexOf(master) }));
+
+        Assert.Equal((DecisionKind.OpenSet, SlotSet.Of(Goal.IndexOf(canary))), (decision.Kind, decision.Slots));
+    }
+
     [Fact]
     public void Set_OneSlotOfTheZoneHoldsTheOnlyOtherCopy_TakesTheLargestSubsetWithoutIt()
     {

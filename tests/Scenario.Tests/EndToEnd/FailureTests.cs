@@ -292,8 +292,9 @@ internal static class FailureTests
         var after = await lab.TasksBySlotAsync();
         Require(after.Count == before.Count, "a slot runs no task");
         Require(before.Keys.All(slot => RevisionOf(after[slot]) != RevisionOf(before[slot])), "a slot runs its old revision");
-        Require(midRollTasks["es-a2"] == after["es-a2"], "es-a2 was good already and was restarted again");
-        Require(run.Roll!.Sets.Sum(set => set.Count) == before.Count, $"it does not tell the whole roll: {RollTests.FormatSets(run)}");
+        var canary = run.Roll!.Sets[0][0];
+        Require(midRollTasks[canary] == after[canary], $"{canary} was good already and was restarted again");
+        Require(run.Roll.Sets.Sum(set => set.Count) == before.Count, $"it does not tell the whole roll: {RollTests.FormatSets(run)}");
         return new($"both runs: {RollTests.FormatSets(run)}; every slot on its new revision", run.Proof, run.Roll.Seconds);
     }
 
