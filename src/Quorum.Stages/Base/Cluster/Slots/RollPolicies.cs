@@ -21,8 +21,13 @@ internal static class RollPolicies
         UnreadPatience = TimeSpan.FromSeconds(10),
         StaleReadWindow = TimeSpan.FromSeconds(2),
 
-        // Real nodes share this machine's processor with the polls, so the shortest interval is the same as on AWS.
-        Poll = new PollPolicy { Longest = TimeSpan.FromMilliseconds(500), Watching = TimeSpan.FromSeconds(4) },
+        // A stop or a recovery takes about a second here. Only those short waits are polled often, because the nodes share the processor.
+        Poll = new PollPolicy
+        {
+            Shortest = TimeSpan.FromMilliseconds(150),
+            Longest = TimeSpan.FromMilliseconds(500),
+            Watching = TimeSpan.FromSeconds(4),
+        },
         Lock = new LockPolicy { HeartbeatEvery = TimeSpan.FromSeconds(5), Expiry = TimeSpan.FromSeconds(20) },
     };
 
