@@ -137,7 +137,10 @@ public sealed class TeamWorkflowTests : IDisposable
     private async Task DotnetNewAsync(WorkflowSource source, params string[] options)
     {
         foreach (var (path, text) in Template.Files(ProcessRun.Repository, source)) _folder.Write($"template/{path}", text);
-        foreach (var command in (string[][])[["install", _folder.At("template")], ["quorum", "-n", "search", .. options]])
+
+        // The update check rewrites the list of installed templates while the same process reads it.
+        string[] create = ["quorum", "-n", "search", "--no-update-check", .. options];
+        foreach (var command in (string[][])[["install", _folder.At("template")], create])
         {
             string[] arguments = ["new", .. command, "--debug:custom-hive", _folder.At("hive")];
             var start = ProcessRun.Start(ProcessRun.OnPath("dotnet")!, _folder.Path, arguments, null);
