@@ -253,6 +253,10 @@ public sealed class SituationTests
             s with { LastStop = new StopView("t", "", StopView.Killed, Make.Now, null, "") }), "Halt graceful-stop es-a2"),
         ["back, still marked"] = (Same, A2Opened + Marked, "Unsuppress es-a2"),
         ["back, copies recover"] = (Same, A2Opened + Yellow, "Wait Recovery green es-a2"),
+        ["back, copies recover, and slots are to do"] = (Next, A2New + A2Opened + Yellow, "Wait Recovery green es-a2"),
+        ["back, and the next set is out of the balancer [balancer]"] = (Next,
+            A2New + A2Opened + Yellow + DrainedEarly(2, 3), "Wait Recovery green es-a2"),
+        ["another set than the next is out of the balancer [balancer]"] = (Next, DrainedEarly(2, 3), "PutBack es-b1, es-b2"),
         ["back and recovered"] = (Same, A2Opened, "CloseSet es-a2"),
         ["next is blocked"] = (Next, Snapshot, "Wait Rule no-snapshot-running es-a2, es-b2, es-c2"),
 
@@ -594,6 +598,12 @@ public sealed class SituationTests
 
     private static Change Held =>
         Cluster(c => c with { Settings = Make.Allocation("primaries") }) + Record(r => r with { AllocationSet = true });
+
+    private static Change DrainedEarly(params int[] slots) =>
+        Memory(m => m with { DrainedEarly = SlotSet.Of(slots), HasDrainedEarly = true, PreparedAt = Make.Now })
+        + (Change)(o => o with { Cluster = o.Cluster with { ShutdownRecords = [.. slots.Select(slot => RestartRecordOf(o, slot))] } });
+
+    private static ShutdownRecord RestartRecordOf(Observation seen, int slot) => new($"n{slot}", slot, "RESTART", seen.Record.Reason);
 
     private static Change Snapshot => Cluster(c => c with { SnapshotsInFlight = 1 });
 
