@@ -30,10 +30,17 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         var others = DryRunTests.Changing().Except(["Bootstrap", "LocalUp", "LocalDown", .. clusters, .. DryRunTests.Pinning]).ToArray();
         // What needs a cluster says that there is none yet.
         foreach (var target in clusters)
-            Assert.Contains(
-                "There is no stack staging yet",
-                (await TellAsync([target, "--slot-to-wipe", "es-a1", "--move-from", "old/", .. DryRunTests.ASecret])).All,
-                StringComparison.Ordinal);
+        {
+            string[] options = target switch
+            {
+                "WipeSlot" => ["--slot-to-wipe", "es-a1"],
+                "MoveIn" => ["--move-from", "old/"],
+                "Keystore" => DryRunTests.ASecret,
+                _ => [],
+            };
+            Assert.Contains("There is no stack staging yet", (await TellAsync([target, .. options])).All, StringComparison.Ordinal);
+        }
+
         Assert.Equal(0, (await TellAsync(DryRunTests.Pinning)).ExitCode);
         var deploy = await TellAsync([.. others, "--drill-kind", "node"]);
         Assert.True(deploy.ExitCode == 0, deploy.All);

@@ -62,12 +62,14 @@ public sealed partial class ReadOnlyPropertyTests
         await InjectFaultAsync(lab, Fault.ChangedByHand);
 
         var smoke = await lab.RunInJobAsync(NightlySmoke);
-        var advice = PrintedAdvice.First(smoke.Output)!;
-        advice.ApplyEdits(lab);
-        foreach (var command in advice.Commands) await lab.RunAsync(command);
+        var reset = PrintedAdvice.First(smoke.Output)!;
+        await lab.MustAsync(reset.Commands[0]);
+        var warning = smoke.Output.Split('\n').Single(line => line.Contains("warning: ingest pipeline tidy", StringComparison.Ordinal));
+        var redeploy = PrintedAdvice.First(warning[warning.IndexOf('→')..])!;
+        redeploy.ApplyEdits(lab);
+        foreach (var command in redeploy.Commands) await lab.RunAsync(command);
 
         Assert.False(smoke.Succeeded);
-        Assert.Contains("ingest pipeline tidy", smoke.Output, StringComparison.Ordinal);
         Assert.All(Lab.Slots(await lab.StatusAsync()), slot => Assert.Equal("8.17.2", slot.Version));
         await lab.GetAsync("/_ingest/pipeline/tidy");
     }
