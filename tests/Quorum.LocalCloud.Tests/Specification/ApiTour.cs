@@ -59,7 +59,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SearchAsync("books", "title", "one", 1, node.Id, default));
         await Call(() => Client.CountAsync("books", default));
         await Call(() => Client.CountInShardsAsync("books", [0], default));
-        await Call(() => Client.ReadDocumentsAsync(new("books"), pages => pages.ToListAsync().AsTask(), default));
+        await ScrollAsync();
         var query = new DocumentQuery("books", DocumentPart.VersionAndSource, [0]);
         var pages = await Call(() => Client.ReadDocumentsAsync(query, all => all.ToListAsync().AsTask(), default));
         await Call(() => Client.DeleteDocumentAsync("books", "2", refresh: true, default));
@@ -246,12 +246,23 @@ internal sealed class ApiTour(RecordedCluster cluster)
         bool IsBooksCopyOnNode(ShardCopy copy) => copy.Index == "books" && copy.NodeName == node.Name;
     }
 
+    /// <summary>The client scrolls only through an index whose documents do not fit into its first request.</summary>
+    private async Task ScrollAsync()
+    {
+        await Client.CreateIndexAsync("shelf", shards: 1, replicas: 0, default);
+        var documents = Enumerable.Range(1, 200).Select(id => KeyValuePair.Create($"{id}", "{}"));
+        await Client.BulkCreateAsync("shelf", [.. documents], default, refresh: true);
+        await Call(() => Client.ReadDocumentsAsync(new("shelf"), pages => pages.ToListAsync().AsTask(), default));
+        await Client.DeleteIndexAsync("shelf", default);
+    }
+
     private async Task CallOtherRoutesAsync(NodeInfo node)
     {
         foreach (var table in "nodes shards indices recovery health master allocation pending_tasks nodeattrs".Split(' '))
             await cluster.MustSendAsync("GET", $"/_cat/{table}?format=json");
         foreach (var path in new[] { "/_license", "/_xpack", $"/_nodes/{node.Id}/shutdown", $"/_nodes/{node.Id}/stats" })
             await cluster.MustSendAsync("GET", path);
+        await cluster.MustSendAsync("GET", "/_cluster/pending_tasks");
         await cluster.MustSendAsync("HEAD", "/books");
         foreach (var part in new[] { "_alias", "_mapping", "_shard_stores" })
             await cluster.MustSendAsync("GET", $"/books/{part}");

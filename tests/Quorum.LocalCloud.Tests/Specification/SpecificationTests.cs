@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.LocalCloud.Elasticsearch;
 
@@ -11,6 +12,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
 
     private static readonly string[] MethodsWithoutOwnRequest =
     [
+        nameof(ElasticsearchClient.ChangeAsync), // sends the requests of other methods
         nameof(ElasticsearchClient.InTurnAsync), // lists nodes for requests that bypass the client
         nameof(ElasticsearchClient.RunJobAsync), // runs a script on the bastion
         nameof(ElasticsearchClient.SurveyAsync), // is covered indirectly, through WhyAwayAsync
@@ -75,8 +77,12 @@ public sealed class SpecificationTests(ITestOutputHelper output)
             .Select(method => method.Name).Except(MethodsWithoutOwnRequest),
     ];
 
-    private static RestCall CallOf(Exchange exchange) =>
-        new(null!, new DefaultHttpContext { Request = { Method = exchange.Method, Path = exchange.Path } }.Request, "", default);
+    private static RestCall CallOf(Exchange exchange)
+    {
+        var context = new DefaultHttpContext { Request = { Method = exchange.Method, Path = exchange.Path } };
+        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = exchange.Path;
+        return new(null!, context.Request, "", default);
+    }
 
     private static List<string> KnownDifferences(string version) =>
     [
