@@ -216,7 +216,8 @@ public sealed class DeployTests : LabScenario
             await http.GetStringAsync("_cluster/health/in-the-way?wait_for_status=green&timeout=90s");
             var noReplicas = new Dictionary<string, string> { ["index.routing.allocation.enable"] = "primaries" };
             (await http.PutAsJsonAsync("in-the-way/_settings", noReplicas)).EnsureSuccessStatusCode();
-            var died = await Lab.Copy.RunWithAsync(null, deploy, ("[in-the-way]", RefuseAndKillAsync));
+            string[] despiteTheSetting = [.. deploy, "--skip-rules", "copies-return"];
+            var died = await Lab.Copy.RunWithAsync(null, despiteTheSetting, ("[in-the-way]", RefuseAndKillAsync));
             Assert.NotEqual(0, died.ExitCode);
         }
         finally
