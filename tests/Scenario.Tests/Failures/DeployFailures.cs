@@ -39,6 +39,7 @@ internal static class DeployFailures
             await SetReplicasAsync(lab, 3);
             lab.SetNodeSetting(ChangedSetting);
             await lab.RunAsync("Deploy", interruptAt: "waiting because of rule green");
+            await lab.SendAsync("GET", "/_cluster/health?wait_for_no_initializing_shards=true&timeout=60s");
         })
         {
             Runbook = "stuck-roll",

@@ -42,11 +42,12 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
         // AccountCompatibilityTests and OutageRecoveryTests check these.
         // The embedded AWS has neither S3 nor KMS. The tests of the stack and of backups make their calls, and DescribeSnapshots.
         // PreviousZoneTests reads the connections of VPC endpoints as the deploy role.
-        "AddTagsToResource BatchDeleteImage CreateTags DeleteObjects DeleteTags DescribeAccountAttributes DescribeAddresses "
+        // The tests of Bootstrap make its calls to S3 and KMS, which only an administrator may make.
+        "AddTagsToResource BatchDeleteImage CreateKey CreateTags DeleteObjects DeleteTags DescribeAccountAttributes DescribeAddresses "
             + "DescribeDhcpOptions DescribeSnapshots DescribeVolumeStatus DescribeVpcEndpointConnections "
-            + "DescribeVpcs GetBucketVersioning GetConsoleOutput "
-            + "GetEbsDefaultKmsKeyId ListGrants ListKeys ListObjectsV2 ListVersions PutPublicAccessBlock StartSession TagResource "
-            + "TerminateSession",
+            + "DescribeVpcs GetBucketPolicy GetBucketVersioning GetConsoleOutput "
+            + "GetEbsDefaultKmsKeyId ListBuckets ListGrants ListKeys ListObjectsV2 ListVersions PutBucket PutBucketPolicy "
+            + "PutBucketVersioning PutPublicAccessBlock StartSession TagResource TerminateSession",
         string.Join(
             ' ', SentRequests.PossibleOperations().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));
 

@@ -26,7 +26,8 @@ public sealed class OneAtATimeTests : LabScenario
 
         var releases = await CountLockReleasesAsync(async () =>
         {
-            var deploy = await Lab.Copy.RunWithAsync(null, ["Deploy"], ("[in-the-way]", _ => TryOtherCommandsAsync()));
+            string[] despiteTheSetting = ["Deploy", "--skip-rules", "copies-return"];
+            var deploy = await Lab.Copy.RunWithAsync(null, despiteTheSetting, ("[in-the-way]", _ => TryOtherCommandsAsync()));
             Assert.True(deploy.ExitCode == 0, deploy.All);
             Assert.Contains("[in-the-way]", deploy.Output, StringComparison.Ordinal);
         });
