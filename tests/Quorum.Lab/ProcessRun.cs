@@ -47,6 +47,8 @@ internal static class ProcessRun
         start.Environment["SESSION_PLUGIN"] = "none";
         // Nor whether it has a Docker engine, which would be asked to pull Elasticsearch.
         start.Environment["DOCKER_HOST"] = "unix:///no/engine/docker.sock";
+        // On EC2, a run without credentials would get those of the instance's role.
+        start.Environment["AWS_EC2_METADATA_DISABLED"] = "true";
         start.Environment["QUORUM_SHELL"] = "posix";
         start.Environment["LANG"] = "C.UTF-8";
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
