@@ -49,11 +49,12 @@ internal static class RuntimeArea
 
     public static void Map(World world)
     {
-        var existingRuntime = world.Options.Runtime == "auto" ? ExistingRuntime(world.Folder) : null;
+        // After an update, LocalUp restarts the embedded AWS with the kind of its nodes, although the user did not request that kind.
+        var storedRuntime = ExistingRuntime(world.Folder);
+        var existingRuntime = world.Options.Runtime == "auto" ? storedRuntime : null;
         var wanted = existingRuntime ?? world.Options.Runtime;
         var choice = wanted == Simulated
-            ? SimulatedChoice(
-                existingRuntime is null ? "as requested (LocalRuntime = simulated)" : "this cluster was created with simulated nodes")
+            ? SimulatedChoice(storedRuntime == Simulated ? "it was created that way" : "as requested (LocalRuntime = simulated)")
             : TryContainersAsync(world, isRequired: wanted == Containers).GetAwaiter().GetResult();
         world.Set(choice);
         world.Log.Write($"runtime: {choice.Reason}");

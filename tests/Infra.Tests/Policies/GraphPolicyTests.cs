@@ -92,7 +92,7 @@ public sealed class GraphPolicyTests
         Assert.Equal(
             [
                 "resource ecs-cluster is not protected against deletion (Quorum's rule DeletionProtected)",
-                "resource ecs-cluster lacks the tag Name and quorum:cluster (Quorum's rule TagsComplete)",
+                "resource ecs-cluster lacks the tags Name and quorum:cluster (Quorum's rule TagsComplete)",
             ],
             GraphPolicies.Check(ResourceGraph.Parse(json.ToJsonString())).Select(finding => finding.ToString()));
     }

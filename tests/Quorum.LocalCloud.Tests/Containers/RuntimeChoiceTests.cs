@@ -50,8 +50,18 @@ public sealed class RuntimeChoiceTests : IDisposable
         Assert.Contains(expectedText, await StartAsync("", "--obstacle", "too little memory"));
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Restart_WithKeptSimulatedNodes_DoesNotSayThatTheUserRequestedThem()
+    {
+        var nodeFolder = Directory.CreateDirectory(Path.Combine(_folder, "volumes", "es-a1", "quorum"));
+        await File.WriteAllTextAsync(Path.Combine(nodeFolder.FullName, "node.json"), "");
+
+        Assert.Contains("simulated nodes: it was created that way", await StartAsync("", "--runtime", "simulated"));
+    }
+
     [Theory]
-    [InlineData("quorum/node.json", "", "simulated nodes: this cluster was created with simulated nodes")]
+    [InlineData("quorum/node.json", "", "simulated nodes: it was created that way")]
     [InlineData(".quorum-slot", "exec format error", "This cluster has real nodes, but the Docker engine cannot run base")]
     public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string engineError, string expectedText)
     {

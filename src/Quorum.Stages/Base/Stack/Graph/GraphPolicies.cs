@@ -181,7 +181,7 @@ internal static class GraphPolicies
         let ofTheTeam = JsonOption.ReadMap(graph.Config.GetValueOrDefault("tags", "")) ?? []
         let missing = ofQuorum.Concat(ofTheTeam.Keys.Where(key => resource.Tag(key) is null)).ToArray()
         where missing.Length > 0
-        select (resource, $"lacks the tag {string.Join(" and ", missing)}");
+        select (resource, $"lacks the {(missing is [_] ? "tag" : "tags")} {string.Join(" and ", missing)}");
 
     private static IEnumerable<(GraphResource, string)> Spread(ResourceGraph graph)
     {
