@@ -134,7 +134,7 @@ internal sealed class PlayedRepository : IDisposable
     }
 
     /// <summary>
-    /// A push has the commits since this workflow was last played. Without any, the play stands for the push that brought all files.
+    /// A push has the commits since this workflow last ran. Without any, the run stands for the push that brought all files.
     /// GitHub does not apply path filters to tags.
     /// </summary>
     private async Task<bool> PassesPathFilterAsync(string workflow)

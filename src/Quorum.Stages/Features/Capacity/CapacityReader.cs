@@ -29,6 +29,7 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
         var hour = new DateTimeOffset(wholeHours * TimeSpan.TicksPerHour, TimeSpan.Zero);
 
         List<TierCapacity> capacities = [];
+        HashSet<string> toldReasons = [];
         foreach (var tier in Tier.Of(infra, nodes, DiskWatermark.Low(clusterSettings)))
         {
             var forecast = await CachedForecastAsync(tier, hour, cancellation);
@@ -36,7 +37,7 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
                 _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
 
             // Tiers usually lack a forecast for the same reason, which is news only once.
-            if (capacities.Exists(earlier => earlier.Lines[0].EndsWith(forecast.WhyUnknown, StringComparison.Ordinal)))
+            if (!toldReasons.Add(forecast.WhyUnknown))
                 forecast = forecast with { WhyUnknown = "" };
 
             capacities.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, DescribePrice));
