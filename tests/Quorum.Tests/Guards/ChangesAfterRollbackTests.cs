@@ -27,14 +27,22 @@ public sealed class ChangesAfterRollbackTests
         Assert.Equal(isRefused, IsRefused(running: Good, wanted));
     }
 
+    [Fact]
+    public void GroupChange_ThatTheSlotsAlreadyHave_IsNotRefused()
+    {
+        var wanted = With(Bad, NodeItems.OfGroup(ItemKind.Shape, "roles", "hot"), "new");
+
+        Assert.False(IsRefused(running: Good, wanted, slots: wanted));
+    }
+
     private static Manifest With(Manifest manifest, Item item, string value) => manifest.Apply([new(item, To: value)]);
 
     private static DeployedPart PartOf(Manifest manifest) => new(manifest.Id) { Manifest = manifest.Id };
 
-    private static bool IsRefused(Manifest running, Manifest wanted)
+    private static bool IsRefused(Manifest running, Manifest wanted, Manifest? slots = null)
     {
-        var history = new DeploymentHistory().With(Good).With(Bad).With(running);
-        var deployed = new Deployed { Nodes = PartOf(running), Rejections = [new(PartOf(Bad), PartOf(Good))] };
+        var history = new DeploymentHistory().With(Good).With(Bad).With(running).With(wanted);
+        var deployed = new Deployed { Nodes = PartOf(running), Slots = slots?.Id, Rejections = [new(PartOf(Bad), PartOf(Good))] };
         var verdict = RollbackVerdict.Of(new(deployed, wanted.Id, wanted) { ManifestOf = history.ManifestOf });
         return verdict.Refusal(deployed, Advice.Deploy) is not null;
     }

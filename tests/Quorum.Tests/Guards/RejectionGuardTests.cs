@@ -1,6 +1,7 @@
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Features.History;
 using Quorum.Foundation;
+using Quorum.Infra;
 
 namespace Quorum.Tests.Guards;
 
@@ -62,6 +63,21 @@ public sealed class RejectionGuardTests
 
         Assert.Equal(blocksUpdates, RollbackVerdict.Of(facts).BlocksNodeUpdates);
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Rollback_OfAnUpdateOfQuorum_HoldsUntilAnotherReleaseDeploys(bool isTheRejectedRelease)
+    {
+        var bad = Part("0") with { Release = isTheRejectedRelease ? QuorumRelease.Current : "1.6.0" };
+        var good = Part("0") with { Content = "older image", Release = "1.5.0" };
+
+        Assert.Equal(isTheRejectedRelease, BlocksUpdates("0", "0", new Rejection(bad, good)));
+    }
+
+    [Fact]
+    public void EndedRollback_WithoutAManifest_HoldsNoChange() =>
+        Assert.Empty(RollbackVerdict.UncorrectedChanges(FactsOf(new(), "1"), new(new("1"), Part("0"))));
 
     [Fact]
     public void Rollback_RefusesOnlyNewChangesWhileItHolds()

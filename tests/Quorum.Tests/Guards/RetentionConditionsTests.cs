@@ -26,6 +26,15 @@ public sealed class RetentionConditionsTests
     }
 
     [Fact]
+    public void Template_ThatGetsAnotherPolicyWithTheSameRetention_CutsNothing()
+    {
+        var former = new Definition(new(Kind.Ilm, "former"), DeletingPolicy.Body);
+        var policies = new[] { DeletingPolicy, former }.ToDictionary(each => each.Id);
+
+        Assert.Empty(Retention.DescribeReductions(SwitchTo("deleting", isSkipped: false), policies, policies));
+    }
+
+    [Fact]
     public void NewDefinition_WithThePolicyNameOfAnIndex_CutsItsRetentionOnlyAsALifecyclePolicy()
     {
         var component = new Definition(new(Kind.Component, DeletingPolicy.Id.Name), DeletingPolicy.Body);

@@ -36,6 +36,15 @@ public sealed class RollbackTargetTests
     }
 
     [Fact]
+    public void Rollback_OfASlotThatWasStoppedOnItsOldRevision_IncludesThatSlot()
+    {
+        int[] revisions = [GoodRevision, GoodRevision, GoodRevision, GoodRevision];
+        var record = Roll(null, [.. revisions], targetRevision: 2, slotsToRoll: 1, isRollback: false);
+
+        Assert.Equal(SlotSet.Of(0), SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(revisions, Revision)));
+    }
+
+    [Fact]
     public void Rollback_AfterTheFinishedOneOfARelease_DoesNotBringTheRejectedRevisionBack()
     {
         int[] revisions = [2, 2, 2, 2];

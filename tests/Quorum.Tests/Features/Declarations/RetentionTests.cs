@@ -27,6 +27,9 @@ public sealed class RetentionTests
     [InlineData("component-templates", """{"template":{"settings":{#}}}""", "", "\"index.lifecycle.name\":\"week\"")]
     [InlineData("index-templates", """{"composed_of":[#]}""", "\"year\"", "\"week\"")]
     [InlineData("index-templates", """{"composed_of":[#]}""", "\"week\",\"year\"", "\"year\",\"week\"")]
+    [InlineData("index-templates", """{"composed_of":["year"],"template":{"lifecycle":{#}}}""", "", "\"data_retention\":\"7d\"")]
+    [InlineData("index-templates", """{"template":{"lifecycle":{"data_retention":"#"}}}""", "7d", "0d")]
+    [InlineData("index-templates", """{"template":{"settings":{"lifecycle":{"name":"#"}}}}""", "", "week")]
     [InlineData("settings", "\"#\"", "-1", "90d")]
     public void Change_ThatKeepsLess_IsACutAndItsOppositeIsNone(string folder, string json, string longer, string shorter)
     {
@@ -40,6 +43,30 @@ public sealed class RetentionTests
             Retention.DescribeReductions(new(Verb.Update, id, With(wanted), With(stored), null), Components, Components);
 
         Definition With(string part) => new(id, JsonNode.Parse(json.Replace("#", part, StringComparison.Ordinal))!);
+    }
+
+    [Theory]
+    [InlineData(null, "set a retention in the new component template logs: template.lifecycle.data_retention 7d")]
+    [InlineData("30d", "shorten a retention of component template logs: template.lifecycle.data_retention 30d → 7d")]
+    public void Cut_IsDescribedWithItsValues(string? storedTime, string expected)
+    {
+        var stored = storedTime is null ? null : WithRetention("logs", storedTime);
+
+        Assert.Equal([expected], Retention.DescribeReductions(stored, WithRetention("logs", "7d"), Components, Components));
+    }
+
+    [Theory]
+    [InlineData(7, 2, false)]
+    [InlineData(8, 1, false)]
+    [InlineData(8, 2, true)]
+    [InlineData(1, 4, false)]
+    [InlineData(1, 5, true)]
+    public void Snapshot_IsDeletedIfItIsExpiredBeyondTheMinimumOrBeyondTheMaximum(int ageInDays, int newerSnapshots, bool isDeleted)
+    {
+        var body = JsonNode.Parse("""{"retention":{"expire_after":"7d","min_count":2,"max_count":5}}""")!;
+        var policy = new Definition(new(Kind.Slm, "nightly"), body);
+
+        Assert.Equal(isDeleted, Retention.DeletesSnapshot(policy, TimeSpan.FromDays(ageInDays), newerSnapshots));
     }
 
     private static Definition WithRetention(string name, string time) =>
