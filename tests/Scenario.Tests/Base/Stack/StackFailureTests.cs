@@ -6,7 +6,6 @@ using Quorum.Hosting.Runner;
 using Quorum.Infra.Export;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
-using Quorum.Pipeline.ProvisionInfra;
 using Quorum.Testing.Machine;
 using static Quorum.Scenarios.Base.Stack.StackChange;
 
@@ -321,23 +320,21 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
         Assert.Contains("nothing to change", (await Lab.MustAsync(Provision)).Output);
     }
 
-    [Fact]
-    public async Task Stack_AfterATeamsOwnCodeMayHaveRun_IsExportedAgain()
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task Stack_IsExportedAgainOnlyIfATeamsOwnCodeMayHaveRun(bool hasOwnTargets, int exportCount)
     {
         using var aws = (FakeAwsAccount)(await BeginAsync())!;
         await Lab.MustAsync(Provision);
-        var command = new ProvisionInfraCommand();
-        await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [command], new NoOutput())
-        {
-            DryRun = true,
-            HasOtherTargets = true,
-        };
+        var command = new StackPreviewCommand();
+        await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [command], new NoOutput()) { HasOtherTargets = hasOwnTargets };
         await PreviewAsync();
         var earlierCallCount = aws.Pulumi.Calls.Count;
 
         await PreviewAsync();
 
-        Assert.Single(aws.Pulumi.Calls.Skip(earlierCallCount), call => call.StartsWith("stack export"));
+        Assert.Equal(exportCount, aws.Pulumi.Calls.Skip(earlierCallCount).Count(call => call.StartsWith("stack export")));
 
         Task PreviewAsync() => runner.RunAsync(command, Lab.Cancellation);
     }
