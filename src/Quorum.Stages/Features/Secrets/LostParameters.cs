@@ -86,7 +86,7 @@ internal sealed record LostParameters(
     {
         var lost = new List<string>();
         var paths = ClusterRoles.All.Select(each => names.ActiveUser(ClusterRoles.Of(each.Use))).ToList();
-        var users = await store.ReadAllAsync(paths, cancellation);
+        var users = await Concurrently.SelectAsync(paths, path => store.ReadAsync(path, cancellation), cancellation);
         foreach (var ((use, _), activeUserPath, user) in ClusterRoles.All.Zip(paths, users))
         {
             var (a, b) = ClusterRoles.Users(use);
