@@ -39,6 +39,7 @@ internal static class RuntimeArea
 {
     private const string Simulated = "simulated", Containers = "containers", SimulatedReasonPrefix = "simulated nodes: ";
     private const string ChooseContextHint = "choose another with docker context use, or with DOCKER_HOST";
+    private const string DeleteClusterHint = "delete the cluster with its data: ./build.sh LocalDown --forget";
     private const int IdBytes = 6;
 
     /// <summary>
@@ -49,12 +50,16 @@ internal static class RuntimeArea
 
     public static void Map(World world)
     {
-        // After an update, LocalUp restarts the embedded AWS with the kind of its nodes, although the user did not request that kind.
-        var storedRuntime = ExistingRuntime(world.Folder);
-        var existingRuntime = world.Options.Runtime == "auto" ? storedRuntime : null;
+        var existingRuntime = ExistingRuntime(world.Folder);
         var wanted = existingRuntime ?? world.Options.Runtime;
+        if (world.Options.Runtime != "auto" && world.Options.Runtime != wanted)
+            throw new HostStartException(
+                ExitCodes.BadInput,
+                $"LocalRuntime = {world.Options.Runtime}, but this cluster has {(wanted == Containers ? "real" : "simulated")} nodes, "
+                    + $"and the other kind cannot read their data. Use LocalRuntime = {wanted}, or {DeleteClusterHint}");
+
         var choice = wanted == Simulated
-            ? SimulatedChoice(storedRuntime == Simulated ? "it was created that way" : "as requested (LocalRuntime = simulated)")
+            ? SimulatedChoice("it was created that way")
             : TryContainersAsync(world, isRequired: wanted == Containers).GetAwaiter().GetResult();
         world.Set(choice);
         world.Log.Write($"runtime: {choice.Reason}");
@@ -65,9 +70,7 @@ internal static class RuntimeArea
                 $"{(existingRuntime is null ? "LocalRuntime = containers" : "This cluster has real nodes")}, but "
                     + $"{choice.Reason[SimulatedReasonPrefix.Length..]}. Start a Docker engine and pull or build "
                     + $"{string.Join(" or ", world.Options.BaseImages)}, or "
-                    + (existingRuntime is null
-                        ? "use LocalRuntime = simulated"
-                        : "delete the cluster with its data: ./build.sh LocalDown --forget"));
+                    + (existingRuntime is null ? "use LocalRuntime = simulated" : DeleteClusterHint));
         var nodes = world.Get<SimulatedNodes>();
         world.Set<ITaskRuntime>(nodes);
         world.Set<INodeFaults>(new SimulatedFaults(world, nodes));

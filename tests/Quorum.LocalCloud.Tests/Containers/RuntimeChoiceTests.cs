@@ -72,6 +72,19 @@ public sealed class RuntimeChoiceTests : IDisposable
         Assert.Contains(expectedText, await StartAsync(engineError));
     }
 
+    [Theory]
+    [InlineData("quorum/node.json", "containers", "LocalRuntime = containers, but this cluster has simulated nodes")]
+    [InlineData(".quorum-slot", "simulated", "LocalRuntime = simulated, but this cluster has real nodes")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task RequestedRuntime_WithDataOfTheOtherOne_IsRefused(string file, string runtime, string expectedText)
+    {
+        var path = Path.Combine(_folder, "volumes", "es-a1", file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        await File.WriteAllTextAsync(path, "");
+
+        Assert.Contains(expectedText, await StartAsync("", "--runtime", runtime));
+    }
+
     /// <returns>The program's errors, or its log if it started.</returns>
     private async Task<string> StartAsync(string engineError, params string[] options)
     {
