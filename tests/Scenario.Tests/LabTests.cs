@@ -1,3 +1,4 @@
+using Amazon.Util;
 using Mono.Cecil;
 using Quorum.Foundation;
 using Quorum.Rollout.Observing;
@@ -11,6 +12,15 @@ public sealed class LabTests
         "::get_UtcNow()", "DateTime::get_Now()", "DateTimeOffset::get_Now()", "Stopwatch::", "Thread::Sleep", "TimeProvider::get_System",
         "Task::Delay(", "::WaitAsync(System.TimeSpan", "::CancelAfter(", "CancellationTokenSource::.ctor(System.TimeSpan)",
     ];
+
+    [Fact]
+    public void InstanceMetadata_IsOffInTheTestsAndInTheProcessesThatTheyStart()
+    {
+        var start = ProcessRun.Start("dotnet", ProcessRun.Repository, [], environment: null);
+
+        Assert.False(EC2InstanceMetadata.IsIMDSEnabled);
+        Assert.Equal("true", start.Environment[EC2InstanceMetadata.AWS_EC2_METADATA_DISABLED]);
+    }
 
     [Fact]
     public async Task SystemClock_WhileALabIsInMemory_IsBarred()

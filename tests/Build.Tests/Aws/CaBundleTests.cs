@@ -36,7 +36,6 @@ public sealed class CaBundleTests
             ["AWS_ENDPOINT_URL"] = $"https://{Host}",
             ["AWS_REGION"] = "eu-west-1",
             ["AWS_PROFILE"] = "role",
-            ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_MAX_ATTEMPTS"] = "1",
         };
         string[] command = [target, "--profile", "staging", "--deploy-account", "111111111111"];

@@ -192,7 +192,6 @@ public sealed class LoginTests : IAsyncDisposable
         {
             ["HOME"] = _copy.At("home"),
             ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{_aws.Port}",
-            ["AWS_EC2_METADATA_DISABLED"] = "true",
         };
         return _copy.RunWithAsync(environment, [target, "--profile", "staging"]);
     }

@@ -27,7 +27,6 @@ public sealed class RootUserTests
         {
             ["HOME"] = copy.At("home"),
             ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{aws.Port}",
-            ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_ACCESS_KEY_ID"] = "AKIAOFTHEROOTUSER",
             ["AWS_SECRET_ACCESS_KEY"] = "secret-of-the-root-user",
         };

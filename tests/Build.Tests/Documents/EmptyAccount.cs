@@ -48,7 +48,6 @@ public sealed class EmptyAccount : IAsyncLifetime
         {
             ["PATH"] = $"{Copy.At("bin")}{Path.PathSeparator}{Environment.GetEnvironmentVariable("PATH")}",
             ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{Copy.Port}",
-            ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_CONFIG_FILE"] = Copy.At("none"),
             ["AWS_SHARED_CREDENTIALS_FILE"] = credentials ? Copy.KeyFile : Copy.At("none"),
             ["AWS_PROFILE"] = null,

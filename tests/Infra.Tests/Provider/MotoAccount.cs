@@ -176,7 +176,6 @@ internal sealed class MotoAccount : IDisposable
             ["HTTP_PROXY"] = Url,
             ["HTTPS_PROXY"] = Url,
             ["NO_PROXY"] = "127.0.0.1",
-            ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_ACCESS_KEY_ID"] = "moto",
             ["AWS_SECRET_ACCESS_KEY"] = "moto",
             ["AWS_DEFAULT_REGION"] = _accountConfig.Region,

@@ -159,25 +159,4 @@ public sealed class RunnerGuardTests : GuardScenario
         await Lab.UntilAsync(() => Task.FromResult(Context.Lock.LostTo is not null));
         Assert.False(RestoredLifecycles.MayResumeIlmAfter(run, refusal));
     }
-
-    private sealed record ProbeCommand(
-        Func<CommandRun, Task> OnRun, Effect DeclaredEffect = Effect.ChangesCluster, bool UsesSharedFacts = true) : Command
-    {
-        public override Effect Effect => DeclaredEffect;
-
-        public override bool UsesFactCache => UsesSharedFacts;
-
-        public override Advice ResumeCommand => Advice.To(Name);
-
-        public override Task<WorkHandling> HandleUnfinishedWorkAsync(CommandRun run, WorkRecord earlier) =>
-            Task.FromResult(WorkHandling.IsRefused);
-
-        public override Task<StageOutcome> PreviewAsync(CommandRun run) => RunAsync(run);
-
-        public override async Task<StageOutcome> RunAsync(CommandRun run)
-        {
-            await OnRun(run);
-            return StageOutcome.Unchanged(Name, "done");
-        }
-    }
 }

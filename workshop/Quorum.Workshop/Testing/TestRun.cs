@@ -39,8 +39,6 @@ internal sealed class TestRun(string root, string label, Action<string> log)
     {
         [SampleSeed.Variable] = $"{SampleSeed.Value}",
         [Tier.AllTiersVariable] = "1",
-        // On EC2, a test without credentials would get those of the instance's role.
-        ["AWS_EC2_METADATA_DISABLED"] = "true",
     };
 
     /// <summary>Called as soon as each test result is available.</summary>

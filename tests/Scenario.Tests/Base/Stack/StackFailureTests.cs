@@ -2,10 +2,12 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Running;
 using Quorum.Hosting.Runner;
 using Quorum.Infra.Export;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
+using Quorum.Operations.Roll;
 using Quorum.Testing.Machine;
 using static Quorum.Scenarios.Base.Stack.StackChange;
 
@@ -327,7 +329,8 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
     {
         using var aws = (FakeAwsAccount)(await BeginAsync())!;
         await Lab.MustAsync(Provision);
-        var command = new StackPreviewCommand();
+        // The previews of Quorum's own commands share one result in a run, so they would not export the stack again.
+        var command = new ProbeCommand(run => new StackUpdate(run.Context, run.Progress).PlanAsync(run.Cancellation), Effect.Reads);
         await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [command], new NoOutput()) { HasOtherTargets = hasOwnTargets };
         await PreviewAsync();
         var earlierCallCount = aws.Pulumi.Calls.Count;

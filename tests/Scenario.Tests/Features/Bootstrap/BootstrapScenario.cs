@@ -44,7 +44,6 @@ public abstract class BootstrapScenario : LabScenario
     {
         var key = new LocalAccessKey(Lab.Copy.KeyFile).GetCredentials();
         SetVariable("AWS_ENDPOINT_URL", Lab.Settings.LocalEndpoint);
-        SetVariable("AWS_EC2_METADATA_DISABLED", "true");
         SetVariable("AWS_ACCESS_KEY_ID", key.AccessKey);
         SetVariable("AWS_SECRET_ACCESS_KEY", key.SecretKey);
         SetVariable("AWS_SESSION_TOKEN", null);
