@@ -258,8 +258,9 @@ internal static class FailureTests
     {
         lab.ConfigureRecovery("70mb");
         var before = await lab.TasksBySlotAsync();
-        var killed = await ProcessRun.RunAsync(lab.DeployStartInfo(), ("start es-b", ProcessRun.KillAsync));
-        Require(killed.Output.Contains("start es-b"), $"the runner ended before it came to zone b: {killed.All}");
+        var midRollStep = await MidRollStepAsync(lab);
+        var killed = await ProcessRun.RunAsync(lab.DeployStartInfo(), (midRollStep, ProcessRun.KillAsync));
+        Require(killed.Output.Contains(midRollStep), $"the runner ended before the step '{midRollStep}': {killed.All}");
         return await RerunAsync(lab, before, await lab.TasksBySlotAsync());
     }
 
@@ -268,20 +269,29 @@ internal static class FailureTests
         lab.ConfigureRecovery("75mb");
         var before = await lab.TasksBySlotAsync();
         var pid = lab.Copy.CloudPid!.Value;
+        var midRollStep = await MidRollStepAsync(lab);
         IReadOnlyDictionary<string, string>? midRollTasks = null;
         using var cloudKilled = new CancellationTokenSource();
-        var killCloudInZoneB = PrintedProgress.Watch(step =>
+        var killCloudMidRoll = PrintedProgress.Watch(step =>
         {
-            if (midRollTasks is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
+            if (midRollTasks is not null || !step.State.StartsWith(midRollStep, StringComparison.Ordinal)) return;
             midRollTasks = lab.TasksBySlotAsync().GetAwaiter().GetResult();
             using var process = Process.GetProcessById(pid);
             process.Kill();
             process.WaitForExit();
             cloudKilled.Cancel();
         });
-        await lab.TryDeployAsync(hooks: killCloudInZoneB with { CtrlC = cloudKilled.Token });
-        Require(midRollTasks is not null, "the roll never came to zone b");
+        await lab.TryDeployAsync(hooks: killCloudMidRoll with { CtrlC = cloudKilled.Token });
+        Require(midRollTasks is not null, $"the roll never came to the step '{midRollStep}'");
         return await RerunAsync(lab, before, midRollTasks!);
+    }
+
+    /// <summary>Returns a step that comes after the canary, which is in the master's zone.</summary>
+    private static async Task<string> MidRollStepAsync(Lab lab)
+    {
+        var client = await lab.ClientAsync();
+        var master = await client.MasterAsync(lab.Cancellation);
+        return master?.StartsWith("es-b", StringComparison.Ordinal) == true ? "start es-c" : "start es-b";
     }
 
     /// <param name="midRollTasks">What ran when the first run ended.</param>
