@@ -5,7 +5,7 @@ using Quorum.Foundation;
 namespace Quorum.Scenarios;
 
 /// <summary>Runs a test's own code as a command, so that the test sees what the runner does around it.</summary>
-internal sealed record ProbeCommand(
+internal record ProbeCommand(
     Func<CommandRun, Task> OnRun, Effect DeclaredEffect = Effect.ChangesCluster, bool UsesSharedFacts = true) : Command
 {
     public override Effect Effect => DeclaredEffect;

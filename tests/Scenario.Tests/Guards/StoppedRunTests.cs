@@ -22,7 +22,7 @@ public sealed class StoppedRunTests : GuardScenario
 
         async Task<StopReason> StopReasonAsync(StageOutcome laterOutcome, string? lockedMessage = null)
         {
-            var refused = new StubCommand(Effect.Reads, _ => throw Refusal);
+            var refused = new DeploymentProbe(Effect.Reads, _ => throw Refusal);
             Command[] plan = [refused, new LaterCommand(laterOutcome)];
             await using var runner = new CommandRunner(Context.Settings, Lab.Clock, plan, new NoOutput());
             runner.Results.LockedMessage = lockedMessage;
@@ -42,7 +42,7 @@ public sealed class StoppedRunTests : GuardScenario
 
         async Task<bool> CanResumeAsync(bool hasProgressed)
         {
-            var command = new StubCommand(Effect.ChangesCluster, _ =>
+            var command = new DeploymentProbe(Effect.ChangesCluster, _ =>
             {
                 RunDeadline.Current!.HasProgressed = hasProgressed;
                 throw RunDeadline.Current.StopException("too little time is left");
@@ -56,7 +56,7 @@ public sealed class StoppedRunTests : GuardScenario
     [Fact]
     public async Task Work_OfAFailedRun_IsForgottenOnlyAfterADeliberateStop_AndItsChangeIsRemembered()
     {
-        var command = new StubCommand(Effect.ChangesCluster, _ => Task.CompletedTask);
+        var command = new DeploymentProbe(Effect.ChangesCluster, _ => Task.CompletedTask);
         var recorder = new WorkRecorder([command]);
         var run = NewRun();
         await using var hold = await Context.Lock.HoldAsync(Lab.Cancellation);
@@ -79,7 +79,7 @@ public sealed class StoppedRunTests : GuardScenario
     public async Task Preview_ThatSupersedesAStoppedRun_Warns()
     {
         await Context.UnfinishedWorkStore.WriteAsync([new("Restart", "ada", Lab.Clock.Now)]);
-        var command = new StubCommand(Effect.ChangesCluster, _ => Task.CompletedTask);
+        var command = new DeploymentProbe(Effect.ChangesCluster, _ => Task.CompletedTask);
         var run = NewRun();
         await run.ClusterAsync();
 
@@ -88,26 +88,14 @@ public sealed class StoppedRunTests : GuardScenario
         Assert.StartsWith("would abandon the unfinished Restart", Assert.Single(outcome.Facts).Value);
     }
 
-    private sealed record StubCommand(Effect DeclaredEffect, Func<CommandRun, Task> OnRun) : Command
+    private sealed record DeploymentProbe(Effect DeclaredEffect, Func<CommandRun, Task> OnRun) : ProbeCommand(OnRun, DeclaredEffect)
     {
         public override string Name => "ProvisionInfra";
 
         public override string DeployTarget => Name;
 
-        public override Effect Effect => DeclaredEffect;
-
-        public override Advice ResumeCommand => Advice.To(Name);
-
         public override Task<WorkHandling> HandleUnfinishedWorkAsync(CommandRun run, WorkRecord earlier) =>
             Task.FromResult(WorkHandling.Supersedes);
-
-        public override Task<StageOutcome> PreviewAsync(CommandRun run) => RunAsync(run);
-
-        public override async Task<StageOutcome> RunAsync(CommandRun run)
-        {
-            await OnRun(run);
-            return StageOutcome.Unchanged(Name, "done");
-        }
     }
 
     private sealed record LaterCommand(StageOutcome Outcome) : Command
