@@ -52,12 +52,6 @@ internal static class RuntimeArea
     {
         var existingRuntime = ExistingRuntime(world.Folder);
         var wanted = existingRuntime ?? world.Options.Runtime;
-        if (world.Options.Runtime != "auto" && world.Options.Runtime != wanted)
-            throw new HostStartException(
-                ExitCodes.BadInput,
-                $"LocalRuntime = {world.Options.Runtime}, but this cluster has {(wanted == Containers ? "real" : "simulated")} nodes, "
-                    + $"and the other kind cannot read their data. Use LocalRuntime = {wanted}, or {DeleteClusterHint}");
-
         var choice = wanted == Simulated
             ? SimulatedChoice("it was created that way")
             : TryContainersAsync(world, isRequired: wanted == Containers).GetAwaiter().GetResult();

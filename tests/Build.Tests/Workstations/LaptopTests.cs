@@ -137,6 +137,22 @@ public sealed class LaptopTests : IAsyncLifetime
         Assert.Contains("containers: ", await FollowAdviceAsync(output));
     }
 
+    [Theory]
+    [InlineData("quorum/node.json", "containers", "simulated nodes")]
+    [InlineData(".quorum-slot", "simulated", "real nodes")]
+    public async Task LocalUp_ForTheOtherKindOfNode_IsRefusedBeforeItPullsOrStartsAnything(string file, string runtime, string existing)
+    {
+        _engine = new();
+        _copy.Write($".nuke/temp/local/local/volumes/es-a1/{file}", "");
+
+        var refused = await RunAsync(["LocalUp", "--local-runtime", runtime]);
+
+        Assert.Contains($"LocalRuntime = {runtime}, but the local cluster has {existing}", refused.All);
+        Assert.Empty(_engine.Pulls);
+        Assert.False(File.Exists(Path.Combine(_copy.LocalFolder, "log.txt")));
+        Assert.Contains("embedded AWS started", await FollowAdviceAsync(refused.All.Split("or delete")[0]));
+    }
+
     [Fact]
     public async Task LocalUp_ForATeamWithOneWatermarkOfItsOwn_AddsNoAbsoluteOnes()
     {

@@ -43,9 +43,7 @@ public sealed class RuntimeChoiceTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Auto_WithAnObstacle_HeedsItForANewClusterOnly(string file, string expectedText)
     {
-        var path = Path.Combine(_folder, "volumes", file);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        await File.WriteAllTextAsync(path, "");
+        CreateVolumeFile(file);
 
         Assert.Contains(expectedText, await StartAsync("", "--obstacle", "too little memory"));
     }
@@ -54,8 +52,7 @@ public sealed class RuntimeChoiceTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restart_WithKeptSimulatedNodes_DoesNotSayThatTheUserRequestedThem()
     {
-        var nodeFolder = Directory.CreateDirectory(Path.Combine(_folder, "volumes", "es-a1", "quorum"));
-        await File.WriteAllTextAsync(Path.Combine(nodeFolder.FullName, "node.json"), "");
+        CreateVolumeFile("es-a1/quorum/node.json");
 
         Assert.Contains("simulated nodes: it was created that way", await StartAsync("", "--runtime", "simulated"));
     }
@@ -65,24 +62,27 @@ public sealed class RuntimeChoiceTests : IDisposable
     [InlineData(".quorum-slot", "exec format error", "This cluster has real nodes, but the Docker engine cannot run base")]
     public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string engineError, string expectedText)
     {
-        var path = Path.Combine(_folder, "volumes", "es-a1", file);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        await File.WriteAllTextAsync(path, "");
+        CreateVolumeFile($"es-a1/{file}");
 
         Assert.Contains(expectedText, await StartAsync(engineError));
     }
 
     [Theory]
-    [InlineData("quorum/node.json", "containers", "LocalRuntime = containers, but this cluster has simulated nodes")]
-    [InlineData(".quorum-slot", "simulated", "LocalRuntime = simulated, but this cluster has real nodes")]
+    [InlineData("quorum/node.json", "containers", "simulated nodes: it was created that way")]
+    [InlineData(".quorum-slot", "simulated", "containers: the Docker engine 28.0 has base")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task RequestedRuntime_WithDataOfTheOtherOne_IsRefused(string file, string runtime, string expectedText)
+    public async Task RequestedRuntime_WithDataOfTheOtherOne_DoesNotGetIt(string file, string runtime, string expectedText)
     {
-        var path = Path.Combine(_folder, "volumes", "es-a1", file);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        await File.WriteAllTextAsync(path, "");
+        CreateVolumeFile($"es-a1/{file}");
 
         Assert.Contains(expectedText, await StartAsync("", "--runtime", runtime));
+    }
+
+    private void CreateVolumeFile(string file)
+    {
+        var path = Path.Combine(_folder, "volumes", file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, "");
     }
 
     /// <returns>The program's errors, or its log if it started.</returns>

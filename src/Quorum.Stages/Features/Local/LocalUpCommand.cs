@@ -49,6 +49,7 @@ internal sealed record LocalUpCommand : Command
     {
         var requested = run.Settings;
         var clock = run.Context.Clock;
+        RequireRuntime(requested, new LocalCloudFolder(requested).SavedRuntime());
         await new LocalCloudProcess(requested, clock).EndOrphansAsync(run.Cancellation);
         var localSettings = await LocalCloudProcess.OnFreePortAsync(requested, clock, run.Cancellation);
         run.Progress.Report(new("embedded AWS", "checking", Detail: localSettings.LocalEndpoint));
@@ -57,7 +58,9 @@ internal sealed record LocalUpCommand : Command
         var process = new LocalCloudProcess(localSettings, clock) { SimulationReason = engine.WhySimulated };
         var (health, started) = await process.EnsureStartedAsync(LocalCloudProgram.Location, run.Cancellation);
 
-        RequireRuntime(requested, health, engine);
+        // An embedded AWS that was already running has chosen its kind of node, even if no node has written data yet.
+        RequireRuntime(requested, health.Runtime);
+        RequireBaseImage(requested, health, engine);
         var resolved = ResolvedSettings.Of(localSettings, health);
         await RequireNoOtherClusterAsync(localSettings, run.Context.Clock, run.Cancellation);
         run.Results.Settings = resolved with { LocalKibanaImage = engine.KibanaImage };
@@ -92,22 +95,23 @@ internal sealed record LocalUpCommand : Command
         var savedRuntime = new LocalCloudFolder(localSettings).SavedRuntime();
         if (savedRuntime is null && !isDryRun) LocalWatermarks.UpdateMarkerFile(localSettings);
 
-        var autoRuntime = localSettings.LocalRuntime == "auto" ? savedRuntime : null;
-        var runtime = running?.Runtime ?? autoRuntime ?? localSettings.LocalRuntime;
+        var runtime = running?.Runtime ?? savedRuntime ?? localSettings.LocalRuntime;
         return await new EnginePreparation(localSettings, engine, run.Progress, isDryRun).RunAsync(runtime, run.Cancellation);
     }
 
-    private static void RequireRuntime(QuorumSettings requested, LocalCloudHealth health, PreparedEngine engine)
+    private static void RequireRuntime(QuorumSettings requested, string? existingRuntime)
     {
-        if (requested.LocalRuntime != "auto" && health.Runtime != requested.LocalRuntime)
-        {
-            throw new StageException(
-                $"LocalRuntime = {requested.LocalRuntime}, but the local cluster already runs another kind of node. "
-                    + $"When the embedded AWS started, it reported \"{health.RuntimeReason}\".",
-                $"keep this cluster: {Advice.Rerun.With("--local-runtime", health.Runtime)}\n"
-                    + $"or delete it with all its data, since the kind of node cannot be changed: {Advice.Forget}");
-        }
+        if (existingRuntime is null || requested.LocalRuntime == "auto" || requested.LocalRuntime == existingRuntime) return;
 
+        var existingKind = existingRuntime == "simulated" ? "simulated" : "real";
+        throw new StageException(
+            $"LocalRuntime = {requested.LocalRuntime}, but the local cluster has {existingKind} nodes.",
+            $"keep this cluster: {Advice.Rerun.With("--local-runtime", existingRuntime)}\n"
+                + $"or delete it with all its data, since the kind of node cannot be changed: {Advice.Forget}");
+    }
+
+    private static void RequireBaseImage(QuorumSettings requested, LocalCloudHealth health, PreparedEngine engine)
+    {
         if (health is { Runtime: "containers", BaseImage: "" } && engine.PullMessages.Count == 0)
         {
             throw new StageException(
