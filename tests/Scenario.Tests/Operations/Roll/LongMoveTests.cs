@@ -71,9 +71,10 @@ public sealed class LongMoveTests : LabScenario
         }
 
         await Lab.SendAsync("POST", $"/{index}/_flush");
+        if (Lab.IsReal) await Lab.SendAsync("POST", $"/{index}/_forcemerge?max_num_segments=1");
 
-        // Allocate the replicas after the flush, so that they get the same files as their primaries. Otherwise, a real node that restarts
-        // right away would copy all files again.
+        // Allocate the replicas after the flush and the last merge, so that they keep the same files as their primaries. Otherwise, a real
+        // node that restarts right away would copy all files again, at the low rate.
         await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{NodeFilterSetting}}":"{{move.From}},{{move.Replica}}"}""");
         await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
         await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{NodeFilterSetting}}":null}""");
