@@ -8,7 +8,7 @@ namespace Build.Tests.Aws;
 /// request. The workflows are the real ones, each run is of the real build, and each call has the rights that its caller really has.
 /// </summary>
 [Trait(Tier.Name, Tier.Ci)]
-[Trait("Weight", "30")]
+[Trait("Weight", "100")]
 public sealed class AwsProfileTests
 {
     private const string Profile = ".nuke/parameters.staging.json", Role = $"quorum-staging-{AwsAccount.Region}";

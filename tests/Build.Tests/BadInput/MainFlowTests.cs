@@ -39,6 +39,7 @@ public sealed class MainFlowTests(Ward ward)
     /// The second time it changes nothing. It says little: a line for each stage and a short summary; the rest is in the report.
     /// </summary>
     [Fact]
+    [Trait("Weight", "10")]
     public async Task LocalDown_ThenDeploy_GoesOnWithTheSameClusterAndASecondDeployChangesNothing()
     {
         await WellAsync("LocalDown");

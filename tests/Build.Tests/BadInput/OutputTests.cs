@@ -81,6 +81,7 @@ public sealed class OutputTests(Ward fixture)
     }
 
     [Fact]
+    [Trait("Weight", "10")]
     public async Task SecondCluster_InTheSameProfile_IsRefusedAndRunsBesideTheFirstAsAdvised()
     {
         const string refusal = "has the cluster quorum-local, not second";

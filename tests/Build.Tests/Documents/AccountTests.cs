@@ -19,6 +19,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
     }
 
     [Fact]
+    [Trait("Weight", "12")]
     public async Task DryRun_OnAnEmptyAccount_CreatesNothing()
     {
         var before = await ThingsAsync();

@@ -59,6 +59,7 @@ public sealed partial class CodeSampleTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
+    [Trait("Weight", "10")]
     public async Task MigrationAndNotification_AfterADeployment_UseTheClusterAndTheResult()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
@@ -85,6 +86,7 @@ public sealed partial class CodeSampleTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
+    [Trait("Weight", "20")]
     public async Task Script_ForAnotherCiSystem_AsksOnlyBeforeRestartsAndPublishesTheResult()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The script is for bash.");

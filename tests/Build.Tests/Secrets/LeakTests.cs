@@ -10,7 +10,7 @@ namespace Build.Tests.Secrets;
 /// job summary, artifacts, .nuke, the embedded AWS's state and log, and the arguments of every process while it runs.
 /// </summary>
 [Trait(Tier.Name, Tier.Ci)]
-[Trait("Weight", "12")]
+[Trait("Weight", "28")]
 public sealed class LeakTests
 {
     private const string SsmTarget = "AmazonSSM";

@@ -57,6 +57,7 @@ public sealed class TeamTargetTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
+    [Trait("Weight", "10")]
     public async Task Target_RunAlone_GetsAnyOptionAndTheSettingsOnlyIfItAsks()
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed, LabMode.Process);

@@ -11,6 +11,7 @@ public sealed class FirstCommandsTests
 
     [Theory]
     [MemberData(nameof(Workstations))]
+    [Trait("Weight", "20")]
     public async Task FirstDay_OnAWorkstation_Succeeds(string workstation)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "a simulated workstation needs a Linux network namespace");

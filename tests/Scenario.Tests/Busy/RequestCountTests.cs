@@ -8,6 +8,8 @@ namespace Quorum.Scenarios.Busy;
 /// at once, and within AWS's rate limits.
 /// </summary>
 [Trait(Tier.Name, Tier.EveryCommit)]
+[Trait("Fixture", nameof(RequestCountTests))]
+[Trait("Weight", "3")]
 public sealed class RequestCountTests
 {
     private const int MaxAtOnce = 8;

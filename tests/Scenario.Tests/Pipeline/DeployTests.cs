@@ -199,6 +199,7 @@ public sealed class DeployTests : LabScenario
     /// <summary>Two who deploy at once, and one that dies: with the build as a process of its own.</summary>
     [Fact]
     [NeedsProcess("SIGKILL")]
+    [Trait("Weight", "10")]
     public async Task Deploy_RunnerAtWork_SecondIsRefusedByName_KilledOneIsTakenOverWhereItStood()
     {
         var page = new Page("docs/runbooks/runner-died.md");

@@ -31,6 +31,7 @@ public sealed class TunnelScenarioTests : LabScenario
 
     [Fact]
     [FromNothing]
+    [Trait("Weight", "20")]
     public async Task DeployRollReshapingAndRestore_WithTheTunnelKilled_LoseNoWriteAndSendNoCommand()
     {
         var plugin = RealPlugin.Require();
