@@ -72,6 +72,8 @@ public sealed class RestoreTests : LabScenario
     [Fact]
     public async Task Index_RefusedThenInterruptedThenFromAnotherRepository_IsRestoredUnchanged()
     {
+        // A restore fails for an index that only the previous snapshot has, such as one that another test deleted from a shared cluster.
+        if (Lab.IsReal) await SnapshotAsync();
         var maps = await Lab.FillAsync("maps", ManyDocuments);
         await SnapshotAsync(checksums: true);
         string[] command = ["RestoreData", "--restore-indices", "maps", "--restore-prefix", "x-"];
