@@ -28,6 +28,7 @@ $project = Join-Path 'build' '_build.csproj'
 $program = [IO.Path]::Combine($root, 'build', 'bin', 'Debug', '_build.dll')
 $temp = [IO.Path]::Combine($root, '.nuke', 'temp')
 $state = Join-Path $temp 'build.inputs.ps1'
+$runtimes = "$state.runtimes"
 $packages = Join-Path $temp 'packages'
 
 try { [void][IO.Directory]::CreateDirectory($temp) }
@@ -116,6 +117,8 @@ $script:dotnet = ''
 
 function Test-Current {
     if (-not $mode -or -not [IO.File]::Exists($state) -or -not [IO.File]::Exists($program)) { return $false }
+    if (-not [IO.File]::Exists($runtimes)) { return $false }
+    foreach ($runtime in [IO.File]::ReadAllLines($runtimes)) { if (-not [IO.Directory]::Exists($runtime)) { return $false } }
     $first, $rest = [IO.File]::ReadAllText($state).Split([char[]]"`n", 2)
     if (-not [IO.File]::Exists($first)) { return $false }
     $script:dotnet = $first
@@ -168,7 +171,7 @@ function Find-Sdk {
     $wanted = [regex]::Match([IO.File]::ReadAllText((Join-Path $root 'global.json')), '"version": *"([^"]*)"').Groups[1].Value
     if ((Install-Sdk $wanted) -and (Test-Sdk)) { return }
     $what = if ($script:seen.Count -gt 0) { "too old or without SDK: $($script:seen -join ', ')" } else { 'none' }
-    Fail $unusable @("The .NET SDK $wanted or a later 10.0 (global.json) is needed. Found: $what.",
+    Fail $unusable @("The .NET SDK $wanted or a later $($wanted -replace '^(\d+[.]\d+).*', '$1') (global.json) is needed. Found: $what.",
         "Install it from https://dotnet.microsoft.com/download, or into ~/.dotnet or $temp/$ownSdk, then run this again.")
 }
 
@@ -244,6 +247,10 @@ function Stop-Compile([string[]] $output) {
             'A local cluster also runs on the included stand-ins. To switch to them, unset QUORUM_PACKAGES and run:',
             "  Set-Content -Value standins -LiteralPath '$packages'")
     }
+    if ($output -match 'NU110[123].* Nuke[.]Common') {
+        Fail $unusable @('No feed has this version of Nuke.Common. Add a feed that has it, or set NukeVersion in Directory.Build.props',
+            'to a version that your feed has. Quorum works with 8.0.0 to 10.1.0.')
+    }
     Fail 1 @('The build does not compile.')
 }
 
@@ -262,7 +269,7 @@ function Select-Packages {
         }
         $missing = @([regex]::Matches($text, 'NU110[12]: Unable to find package ([A-Za-z0-9._-]*[A-Za-z0-9])[. ]') | ForEach-Object { $_.Groups[1].Value } | Sort-Object -Unique)
         foreach ($id in $missing) {
-            if (-not [IO.Directory]::Exists([IO.Path]::Combine($root, 'workshop', 'standins', $id))) {
+            if ($id -ne 'Nuke.Common' -and -not [IO.Directory]::Exists([IO.Path]::Combine($root, 'workshop', 'standins', $id))) {
                 Show-Errors $restore.Output
                 Fail $unusable @("The package feed lacks $id, which has no stand-in: add a feed that has it.")
             }
@@ -333,6 +340,9 @@ function Update-Build {
             if (-not [IO.File]::Exists($program)) {
                 Fail 1 @("The compiler did not write $program. Unset the variable or property that moves its output.")
             }
+            $listed = (Invoke-Quietly $script:dotnet @('--list-runtimes')).Output
+            $folders = $listed -replace '^\S+ (\S+) \[(.*)\]$', '$2/$1' | Where-Object { [IO.Directory]::Exists($_) }
+            [IO.File]::WriteAllLines($runtimes, [string[]] @($folders))
             [IO.File]::WriteAllText($state, "$($script:dotnet)`n$mode|$analyzers|$onPath`n$inputs")
         }
     }

@@ -30,6 +30,7 @@ program=$root/build/bin/Debug/_build.dll
 temp=$root/.nuke/temp
 state=$temp/build.inputs    # header and input files of the last good compile; its time is when that began
 content=$temp/build.content # checksums of the same
+runtimes=$state.runtimes    # the folders of the runtimes that its dotnet had
 packages=$temp/packages
 no_icu=$temp/no-icu         # exists where the SDK starts only without its culture data
 
@@ -98,8 +99,10 @@ dotnet=''
 
 # True when the last compile is of these very inputs; sets dotnet to the one it used.
 is_current() {
-  local recorded rest
-  [ -f "$state" ] && [ -f "$program" ] && [ -n "$mode" ] || return 1
+  local recorded rest runtime
+  [ -f "$state" ] && [ -f "$runtimes" ] && [ -f "$program" ] && [ -n "$mode" ] || return 1
+  # A package manager's upgrade keeps the path of dotnet, and may remove the runtime that the build needs.
+  while IFS= read -r runtime; do [ -d "$runtime" ] || return 1; done <"$runtimes"
   IFS= read -r -d '' recorded <"$state" || true
   rest=${recorded#*$'\n'}
   dotnet=${recorded%%$'\n'*}
@@ -162,7 +165,7 @@ find_sdk() {
   if look_for_sdk; then return; fi
   wanted=$(sed -n 's/.*"version": *"\([^"]*\)".*/\1/p' "$root/global.json")
   if install_sdk "$wanted" && look_for_sdk; then return; fi
-  fail "$unusable" "The .NET SDK $wanted or a later 10.0 (global.json) is needed. Found:${seen:- none}." \
+  fail "$unusable" "The .NET SDK $wanted or a later ${wanted%.*} (global.json) is needed. Found:${seen:- none}." \
     "Install it from https://dotnet.microsoft.com/download, or into ~/.dotnet or $temp/dotnet-unix, then run this again."
 }
 
@@ -180,7 +183,9 @@ choose_packages() {
       fail "$unusable" "The packages could not be restored. Is the package feed reachable? QUORUM_PACKAGES=standins uses the included stand-ins for packages that the feed may lack."
     fi
     while read -r id; do
-      [ -d "$root/workshop/standins/$id" ] || { show_errors "$log"; fail "$unusable" "The package feed lacks $id, which has no stand-in: add a feed that has it."; }
+      # The stand-ins come with an older Nuke.
+      [ -d "$root/workshop/standins/$id" ] || [ "$id" = Nuke.Common ] ||
+        { show_errors "$log"; fail "$unusable" "The package feed lacks $id, which has no stand-in: add a feed that has it."; }
       missing=$missing$'\n'"  $id"
     done < <(sed -n 's/.*NU110[12]: Unable to find package \([A-Za-z0-9._-]*[A-Za-z0-9]\)[. ].*/\1/p' "$log" | LC_ALL=C sort -u)
     [ -n "$missing" ] || { show_errors "$log"; fail "$unusable" "The packages could not be restored."; }
@@ -242,6 +247,9 @@ explain_compile() { # log
     fail 1 "The build does not compile. If you have changed no code, the cause may be Pulumi's or AWS's packages." \
       "A local cluster also runs on the included stand-ins. To switch to them, unset QUORUM_PACKAGES and run:" \
       "  echo standins >'$packages'"
+  ! grep -q 'NU110[123].* Nuke[.]Common' "$1" ||
+    fail "$unusable" "No feed has this version of Nuke.Common. Add a feed that has it, or set NukeVersion in Directory.Build.props" \
+      "to a version that your feed has. Quorum works with 8.0.0 to 10.1.0."
   fail 1 "The build does not compile."
 }
 
@@ -273,6 +281,7 @@ refresh() {
     [ -f "$program" ] || fail 1 "The compiler did not write $program. Unset the variable or property that moves its output."
     printf '%s\n' "$sums" >"$content"
   fi
+  "$dotnet" --list-runtimes | sed -n 's|^[^ ]* \([^ ]*\) \[\(.*\)\].*|\2/\1|p' >"$runtimes"
   { printf '%s\n%s\n' "$dotnet" "$mode|$analyzers|$on_path" && inputs "$started"; } >"$state.$$"
   touch -r "$started" "$state.$$"
   mv -f "$state.$$" "$state"

@@ -12,7 +12,7 @@ public sealed class ExtendingPageTests(Workstation workstation) : IClassFixture<
     private const string ApplicationProject = """
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>
-          <ItemGroup><PackageReference Include="Nuke.Common" Version="[*,10.1.0]" /></ItemGroup>
+          <ItemGroup><PackageReference Include="Nuke.Common" Version="[$(NukeVersion)]" /></ItemGroup>
         </Project>
         """;
 

@@ -31,7 +31,7 @@ internal static class EmbeddedAws
     public static async Task RunAsync(Measurements bench)
     {
         using var folder = new TempFolder();
-        var program = Path.Combine(bench.Root, "simulator", "Quorum.LocalCloud", "bin", "Debug", "net10.0", "Quorum.LocalCloud.dll");
+        var program = Path.Combine(bench.Root, "simulator", "Quorum.LocalCloud", "bin", "Debug", "Quorum.LocalCloud.dll");
         Task<Server> StartAsync(string name) => Server.StartAsync(
             bench.Shell, "dotnet",
             port => [program, "serve", "--folder", folder[name], "--port", $"{port}", "--runtime", "simulated"],

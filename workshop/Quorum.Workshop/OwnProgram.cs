@@ -13,7 +13,7 @@ internal static class OwnProgram
         foreach (var project in projects)
             Execute(root, ["build", project, "-nologo", "-v:q", "-clp:NoSummary;ErrorsOnly"], "fix the compiler errors above");
         var (folder, name) = (Path.GetDirectoryName(projects[^1])!, Path.GetFileNameWithoutExtension(projects[^1]));
-        Execute(root, [Path.Combine(folder, "bin", "Debug", "net10.0", $"{name}.dll"), root, .. arguments], wayOut);
+        Execute(root, [Path.Combine(folder, "bin", "Debug", $"{name}.dll"), root, .. arguments], wayOut);
     }
 
     private static void Execute(string root, string[] arguments, string wayOut)

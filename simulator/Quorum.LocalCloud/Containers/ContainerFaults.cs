@@ -73,7 +73,7 @@ internal sealed class ContainerFaults(World world, IDockerClient engine, string 
             id,
             new ContainerListProcessesParameters { PsArgs = "-o pid" },
             cancellation);
-        return [.. table.Processes.Select(row => int.Parse(row[0], CultureInfo.InvariantCulture))];
+        return [.. (table.Processes ?? []).Select(row => int.Parse(row[0], CultureInfo.InvariantCulture))];
     }
 
     private string AddressOf(string slot) =>

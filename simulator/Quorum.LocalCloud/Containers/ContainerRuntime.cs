@@ -124,9 +124,9 @@ internal sealed class ContainerRuntime(
             var found = await ListAsync();
             // Asked after the list: a task that came in between has no container in it.
             var live = keep?.Invoke();
-            foreach (var stray in found.Where(container => live is null || !live.Contains(container.Labels[ContainerSpec.TaskLabel])))
+            foreach (var stray in found.Where(container => live is null || !live.Contains(TaskArnOf(container))))
             {
-                if (live is not null) world.Log.Write($"removing container {stray.Names.FirstOrDefault()}, which belongs to no task");
+                if (live is not null) world.Log.Write($"removing container {stray.Names?.FirstOrDefault()}, which belongs to no task");
                 await RemoveAsync(stray.ID);
             }
         }
@@ -185,8 +185,11 @@ internal sealed class ContainerRuntime(
         },
         Limited());
 
+    // The engine lists only the containers that have our labels.
+    private static string TaskArnOf(ContainerListResponse container) => container.Labels![ContainerSpec.TaskLabel];
+
     private async Task<string?> FindAsync(TaskLaunch launch) =>
-        (await ListAsync()).FirstOrDefault(container => container.Labels[ContainerSpec.TaskLabel] == launch.TaskArn)?.ID;
+        (await ListAsync()).FirstOrDefault(container => TaskArnOf(container) == launch.TaskArn)?.ID;
 
     private async Task<string> CreateAndStartAsync(TaskLaunch launch)
     {

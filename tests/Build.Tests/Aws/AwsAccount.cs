@@ -29,7 +29,7 @@ internal sealed partial class AwsAccount : IAsyncDisposable
 
     private AwsAccount()
     {
-        var double_ = Path.Combine(ProcessRun.Repository, "tests/Shared/PulumiDouble/bin/Debug/net10.0/PulumiDouble.dll");
+        var double_ = Path.Combine(ProcessRun.Repository, "tests/Shared/PulumiDouble/bin/Debug/PulumiDouble.dll");
         var pulumi = _folder.Write(
             "bin/pulumi", $"#!/bin/sh\nexec dotnet '{double_}' '{_folder.At("buckets")}' '{_folder.At("cloud/credentials")}' \"$@\"\n");
         if (!OperatingSystem.IsWindows())

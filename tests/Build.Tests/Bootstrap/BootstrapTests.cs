@@ -14,6 +14,8 @@ public sealed class BootstrapTests
 
         """;
 
+    private const string LacksNuke = "/x/_build.csproj : error NU1102: Unable to find package Nuke.Common with version (= 10.1.0)\n";
+
     /// <summary>PowerShell takes seconds to start, so most of its rows are scheduled.</summary>
     public static TheoryDataRow<string>[] Scripts =>
     [
@@ -77,6 +79,52 @@ public sealed class BootstrapTests
         Assert.Equal("standins\n", File.ReadAllText(tree.At("repository/.nuke/temp/packages")));
         Assert.Matches("^First run: fetching packages(?s:.*)Using the included stand-ins .*\n  AWSSDK.ECS\n  Pulumi\n", first.Error);
         Assert.Equal("", second.Error);
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task Feed_WithoutOurNuke_LeadsToStandIns(string script)
+    {
+        using var tree = Tree(script);
+        tree.Write("fake/restore.txt", LacksNuke);
+
+        var result = await tree.RunAsync("Deploy");
+
+        Assert.True(result.ExitCode == 0, result.All);
+        Assert.Equal(["restore real", "build standins"], tree.Calls);
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task Feed_OfATeamWithoutOurNuke_NamesTheProperty(string script)
+    {
+        using var tree = Tree(script);
+        Directory.Delete(tree.At("repository/workshop"), recursive: true);
+        tree.Write("fake/compile.txt", LacksNuke);
+
+        var result = await tree.RunAsync("Deploy");
+
+        Assert.Equal(Unusable, result.ExitCode);
+        Assert.Contains("set NukeVersion in Directory.Build.props", result.Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>A package manager has replaced the SDK and its runtime with the next major version, at the same path.</summary>
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task Runtime_ThatIsGoneSinceTheLastCompile_StartsTheSearchForAnSdk(string script)
+    {
+        using var tree = Tree(script);
+        tree.Write("fake/shared/42.0.0/runtime", "");
+        await tree.RunAsync("Deploy");
+        Assert.Equal("", (await tree.RunAsync("Deploy")).Error);
+        Directory.Move(tree.At("fake/shared/42.0.0"), tree.At("fake/shared/43.0.0"));
+        tree.Write("fake/no-sdk", "43.0.100");
+
+        var withoutSdk = await tree.RunAsync("Deploy");
+        tree.InstallFake("repository/.nuke/temp/dotnet-unix");
+        var withOwnSdk = await tree.RunAsync("Deploy");
+
+        Assert.Equal((Unusable, ""), (withoutSdk.ExitCode, withoutSdk.Output));
+        Assert.Contains("The .NET SDK 42.0.100 or a later 42.0 (global.json) is needed.", withoutSdk.Error, StringComparison.Ordinal);
+        Assert.True(withOwnSdk.ExitCode == 0, withOwnSdk.All);
+        Assert.True(File.Exists(tree.At("repository/.nuke/temp/dotnet-unix/_build.dll.env")));
     }
 
     [Theory, MemberData(nameof(Scripts))]
@@ -183,7 +231,7 @@ public sealed class BootstrapTests
 
         Assert.Equal(Unusable, result.ExitCode);
         Assert.Contains(
-            "The .NET SDK 10.0.100 or a later 10.0 (global.json) is needed. Found: none.", result.Error, StringComparison.Ordinal);
+            "The .NET SDK 42.0.100 or a later 42.0 (global.json) is needed. Found: none.", result.Error, StringComparison.Ordinal);
         Assert.Contains("Install it from", result.Error, StringComparison.Ordinal);
     }
 
@@ -262,9 +310,9 @@ public sealed class BootstrapTests
         var result = await tree.RunAsync("Deploy");
 
         var folder = tree.At("repository/.nuke/temp/dotnet-unix");
-        Assert.Contains("There is no .NET SDK 10.0.100: installing it into .nuke/temp/dotnet-unix", result.Error, StringComparison.Ordinal);
+        Assert.Contains("There is no .NET SDK 42.0.100: installing it into .nuke/temp/dotnet-unix", result.Error, StringComparison.Ordinal);
         Assert.Equal(reachable ? 0 : Unusable, result.ExitCode);
-        if (reachable) Assert.Equal($"--version 10.0.100 --install-dir {folder} --no-path\n", File.ReadAllText(tree.At("net/told")));
+        if (reachable) Assert.Equal($"--version 42.0.100 --install-dir {folder} --no-path\n", File.ReadAllText(tree.At("net/told")));
         else Assert.Contains("That failed: could not resolve host", result.Error, StringComparison.Ordinal);
     }
 

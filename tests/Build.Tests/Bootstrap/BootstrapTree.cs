@@ -14,13 +14,16 @@ internal sealed class BootstrapTree : IDisposable
         # calls: one line per call. no-sdk: --version fails. restore.txt, compile.txt: what restore and build print before they fail.
         # NAME.env: the environment of a call. elsewhere: build succeeds without writing the program.
         # progress.txt: what build prints; it goes on until the file is gone. crash.txt: what the runtime prints before it aborts.
+        # shared/VERSION: a runtime.
         fake=${0%/*}
         env >"$fake/${1##*/}.env"
         if [ -f "$fake/crash.txt" ] && [ "${DOTNET_SYSTEM_GLOBALIZATION_INVARIANT:-}" != 1 ]; then cat "$fake/crash.txt" >&2; exit 134; fi
         case $1 in
           --version)
             if [ -f global.json ] && [ -f "$fake/no-sdk" ]; then exit 145; fi
-            if [ -f "$fake/no-sdk" ]; then cat "$fake/no-sdk"; else echo 10.0.100; fi ;;
+            if [ -f "$fake/no-sdk" ]; then cat "$fake/no-sdk"; else echo 42.0.100; fi ;;
+          --list-runtimes)
+            for runtime in "$fake"/shared/*; do [ ! -d "$runtime" ] || echo "Microsoft.NETCore.App ${runtime##*/} [$fake/shared]"; done ;;
           restore)
             echo "restore $QUORUM_PACKAGES" >>"$fake/calls"
             if [ "$QUORUM_PACKAGES" = real ] && [ -f "$fake/restore.txt" ]; then cat "$fake/restore.txt"; exit 1; fi ;;
@@ -60,7 +63,7 @@ internal sealed class BootstrapTree : IDisposable
         Write("repository/build/_build.csproj", "<Project />");
         Write("repository/build/Build.cs", "// the build");
         Write("repository/src/Some/Code.cs", "first");
-        Write("repository/global.json", """{ "sdk": { "version": "10.0.100" } }""");
+        Write("repository/global.json", """{ "sdk": { "version": "42.0.100" } }""");
         Write("repository/workshop/standins/AWSSDK.ECS/AWSSDK.ECS.csproj", "<Project />");
         Write("repository/workshop/standins/Pulumi/Pulumi.csproj", "<Project />");
         Write("home/nothing", "");

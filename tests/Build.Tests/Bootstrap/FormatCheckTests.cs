@@ -9,8 +9,10 @@ public sealed class FormatCheckTests
     {
         await using var copy = new RepositoryCopy();
         copy.Write("Quorum.slnx", """<Solution><Project Path="code/Code.csproj" /></Solution>""");
-        copy.Write("code/Code.csproj", """
-            <Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>
+        copy.Write("code/Code.csproj", $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><TargetFramework>net{Environment.Version.ToString(2)}</TargetFramework></PropertyGroup>
+            </Project>
             """);
         copy.Write("code/Old.cs", "class   Old;\n");
         copy.Write("code/Changed.cs", "class Changed;\n");

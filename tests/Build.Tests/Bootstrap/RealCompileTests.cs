@@ -4,11 +4,11 @@ namespace Build.Tests.Bootstrap;
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RealCompileTests
 {
-    private const string Project = """
+    private static readonly string Project = $"""
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <OutputType>Exe</OutputType>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net{Environment.Version.ToString(2)}</TargetFramework>
             <AppendTargetFrameworkToOutputPath>false</AppendTargetFrameworkToOutputPath>
             <UseAppHost>false</UseAppHost>
           </PropertyGroup>

@@ -15,9 +15,14 @@ public sealed class TemplatePriceTests
 {
     private const int HoursPerMonth = 730, RootGiB = 30;
 
-    [Theory]
-    [InlineData("staging", 3, "m6i.large", 0.096, 100, 1)]
-    [InlineData("prod", 6, "m7g.xlarge", 0.1632, 500, 3)]
+    // An attribute cannot hold a decimal, and a double would not be the exact price.
+    public static TheoryData<string, int, string, decimal, int, int> Profiles => new()
+    {
+        { "staging", 3, "m6i.large", 0.096m, 100, 1 },
+        { "prod", 6, "m7g.xlarge", 0.1632m, 500, 3 },
+    };
+
+    [Theory, MemberData(nameof(Profiles))]
     public async Task Cost_OfATemplateProfile_MatchesAwsPricesAndTheReadme(
         string profile, int slots, string type, decimal hourlyPrice, int volumeGiB, int gateways)
     {

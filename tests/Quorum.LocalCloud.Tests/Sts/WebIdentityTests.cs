@@ -66,7 +66,7 @@ public sealed partial class WebIdentityTests(WebIdentityTests.Account account) :
     public async Task DeployRole_ForAsLongAsTheWorkflowAsks_IsGiven()
     {
         var workflow = await File.ReadAllTextAsync(
-            Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../../../.github/workflows/deploy-environment.yml")));
+            Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../../.github/workflows/deploy-environment.yml")));
         var seconds = int.Parse(Asked().Match(workflow).Groups[1].Value, CultureInfo.InvariantCulture);
         Assert.StartsWith("arn:", await account.AskAsync(account.Tokens.Sign(GitHubTokens.Claims("production")), Deploy, seconds));
     }

@@ -21,9 +21,9 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
     /// <summary>Folders of programs that tests start often and that have their own copies of the assemblies.</summary>
     private static readonly string[] TestFolders =
     [
-        "tests/Scenario.Tests/bin/Debug/net10.0/localcloud",
-        "tests/Build.Tests/bin/Debug/net10.0/localcloud",
-        "tests/Shared/PulumiDouble/bin/Debug/net10.0",
+        "tests/Scenario.Tests/bin/Debug/localcloud",
+        "tests/Build.Tests/bin/Debug/localcloud",
+        "tests/Shared/PulumiDouble/bin/Debug",
     ];
 
     /// <summary>

@@ -20,7 +20,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 
     public string Project => project;
 
-    private string Program => Path.Combine(root, "tests", project, "bin", "Debug", "net10.0", $"{project}.dll");
+    private string Program => Path.Combine(root, "tests", project, "bin", "Debug", $"{project}.dll");
 
     /// <exception cref="StageException">The program lists no test.</exception>
     public async Task<List<TestCase>> ListAsync(CancellationToken cancellation)

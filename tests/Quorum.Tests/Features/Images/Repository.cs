@@ -10,9 +10,9 @@ internal static class Repository
     /// <summary>The built file of a project below src or simulator, in the configuration of these tests.</summary>
     public static string ProgramFile(string project)
     {
-        var configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+        var configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
         var floor = Directory.Exists(Path.Combine(Root, "simulator", project)) ? "simulator" : "src";
-        return Path.Combine(Root, floor, project, "bin", configuration, "net10.0", $"{project}.dll");
+        return Path.Combine(Root, floor, project, "bin", configuration, $"{project}.dll");
     }
 
     private static string Find()

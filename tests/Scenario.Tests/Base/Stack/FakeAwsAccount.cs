@@ -36,7 +36,7 @@ internal sealed class FakeAwsAccount : IDisposable
     /// <summary>Routes later Pulumi commands to a test double, which applies them to the embedded AWS.</summary>
     public void UsePulumiDouble()
     {
-        var program = Path.Combine(ProcessRun.Repository, "tests/Shared/PulumiDouble/bin/Debug/net10.0/PulumiDouble.dll");
+        var program = Path.Combine(ProcessRun.Repository, "tests/Shared/PulumiDouble/bin/Debug/PulumiDouble.dll");
         var keyFile = _lab.Settings.LocalKeyFile;
         foreach (var command in "select init config preview up refresh cancel destroy state import export".Split(' '))
             Pulumi.Answer(command, call => call.Forward("dotnet", [program, Pulumi.Root, keyFile, .. call.Arguments]));

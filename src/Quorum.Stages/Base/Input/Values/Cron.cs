@@ -55,7 +55,7 @@ internal sealed partial class Cron(string text)
         if (Interval is { } interval) return after + interval;
         if (Problem is not null || NoSuchDayPattern().IsMatch(CutFields[Weekday])) return null;
 
-        return new CronExpression(string.Join(' ', CutFields)) { TimeZone = TimeZoneInfo.Utc }.GetNextValidTimeAfter(after);
+        return new CronExpression(string.Join(' ', CutFields), TimeZoneInfo.Utc).GetNextValidTimeAfter(after);
     }
 
     /// <summary>Tries one field in an otherwise valid expression, so that the error can name the field.</summary>
@@ -66,7 +66,7 @@ internal sealed partial class Cron(string text)
         string[] trial = ["0", "0", "0", "*", "*", "*", "*"];
         trial[index] = CutFields[index];
         trial[index == Weekday ? Day : Weekday] = "?";
-        return CutFields[index] == "?" ? index is Day or Weekday : CronExpression.IsValidExpression(string.Join(' ', trial));
+        return CutFields[index] == "?" ? index is Day or Weekday : CronExpression.TryParse(string.Join(' ', trial), out _);
     }
 
     // A step that is zero or too long for its field, as in 0/60, leaves only the first value. No year comes after 9999.
