@@ -18,7 +18,7 @@ namespace Quorum.Testing;
 internal sealed partial class ReleasedState
 {
     /// <summary>Most teams update from this release, so CI tests that update. The scheduled tests cover older releases.</summary>
-    public const string Newest = "ed2be22d";
+    public const string Newest = "8a096f56";
 
     private const string SsmJournalSection = "ssm";
 
@@ -33,6 +33,9 @@ internal sealed partial class ReleasedState
     private readonly Dictionary<string, string> _reissued = [];
 
     private ReleasedState(string folder) => _box = new(Path.Combine(folder, "ssm.key"));
+
+    /// <summary>The shell commands that the manual asks a team to run in a released repository, before <c>Update</c>.</summary>
+    public static string EditsByHand => new Page("docs/guides/updating.md#From a release before 3.0.0").Block("sh");
 
     /// <param name="checkout">The checkout whose <c>.nuke/temp</c> folder receives the state.</param>
     public static void Unpack(string archive, string checkout)

@@ -37,6 +37,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("30a59eb7", "1.4.0")]
     [InlineData("6236dd42", "1.5.0")]
     [InlineData("ed2be22d", "1.6.0")]
+    [InlineData("8a096f56", "2.0.0")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
@@ -46,13 +47,88 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         AssertCurrentWorkflows();
         var releases = Regex.Matches(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Select(heading => heading.Value);
-        var stepsFromFirstCommand = outcome.Next.SkipWhile(step => !step.Contains(": Run ./build.sh", StringComparison.Ordinal));
-        Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(stepsFromFirstCommand));
-        var firstSteps = outcome.Next.Except(stepsFromFirstCommand).ToList();
+        Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Order(), ReleasesIn(outcome.Next).Order());
+        var firstSteps = outcome.Next.TakeWhile(step => !step.Contains(": Run ./build.sh", StringComparison.Ordinal)).ToList();
         Assert.Equal(Version.Parse(version) < new Version(1, 3), firstSteps.Exists(step => step.Contains("AWSServiceRoleForAutoScaling")));
         Assert.Equal(Version.Parse(version) < new Version(1, 4), firstSteps.Exists(step => step.Contains("fallbackInstanceTypes")));
         Assert.Empty(outcome.Facts);
         Assert.Empty(update.Run(dryRun: false).Next);
+    }
+
+    [Theory]
+    [MemberData(nameof(ReleasedStateTests.AllReleases), MemberType = typeof(ReleasedStateTests))]
+    public async Task Repository_AfterTheManualsEdits_NeedsNoOtherFrameworkAndMergesCleanly(string release)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The edits are for bash.");
+        var update = PrepareUpdate(release);
+        string[] files = ["global.json", "Directory.Build.props", "build/_build.csproj"];
+
+        var edits = await ProcessRun.RunAsync(ProcessRun.Start("bash", _folder.At("team"), ["-ec", ReleasedState.EditsByHand], null));
+
+        Assert.True(edits.ExitCode == 0, edits.All);
+        Assert.Equal(VersionLines(_templateFiles["Directory.Build.props"]), VersionLines(TextOf("Directory.Build.props")));
+        Assert.Equal(_templateFiles["global.json"], TextOf("global.json"));
+        Assert.DoesNotContain("[*,", TextOf("build/_build.csproj"));
+
+        Assert.Empty(update.Run(dryRun: false).Facts);
+
+        Assert.All(files, file => Assert.Equal(WithoutQuorumVersion(_templateFiles[file]), WithoutQuorumVersion(TextOf(file))));
+        Assert.Empty(Directory.GetFiles(_folder.At("team"), "*.old", SearchOption.AllDirectories));
+
+        string TextOf(string file) => File.ReadAllText(_folder.At($"team/{file}"));
+
+        static IEnumerable<string> VersionLines(string text) =>
+            Regex.Matches(text, "<(NukeVersion|TargetFramework).*").Select(line => line.Value);
+
+        static string WithoutQuorumVersion(string text) => Regex.Replace(text, "<QuorumVersion>.*", "");
+    }
+
+    [Fact]
+    public void EditsByHand_InTheChangelog_AreThoseOfTheManual() =>
+        Assert.Equal(ReleasedState.EditsByHand, new Page("CHANGELOG.md#3.0.0").Block("sh"));
+
+    [Fact]
+    public void Steps_OfTwoReleases_BeginWithThoseForEveryTeamAndShareTheirHeadings()
+    {
+        var changelog = new Changelog("""
+            # Changelog
+            ## 3.0.0
+            ### If you use `Curl`
+            1. f
+            ### Do this once after the update
+            1. d
+            ### Do this first
+            1. b
+            ### Changed defaults
+            1. not a step
+            ## 2.0.0
+            ### Do this first
+            1. a
+            ### Do this once after the update
+            1. c
+            ### If you use `Curl`
+            1. e
+            ### If you use Kibana
+            1. g
+            ## 1.0.0
+            ### Do this first
+            1. already taken
+            """);
+
+        var steps = changelog.Steps(after: new(1, 0, 0), upTo: new(3, 0, 0));
+
+        Assert.Equal("abcdefg", string.Concat(steps.Select(step => step.Text)));
+    }
+
+    [Fact]
+    public void Steps_ThatOnlySomeTeamsNeed_ArePrintedLastUnderTheirHeadings()
+    {
+        var printed = PrepareUpdate("ed2be22d").Run(dryRun: false).Next.ToList();
+
+        var forEveryTeam = printed.TakeWhile(line => !line.StartsWith("If ", StringComparison.Ordinal)).ToList();
+        Assert.Contains(forEveryTeam, line => line.Contains("for 2.0.0: Run ./build.sh ProvisionInfra", StringComparison.Ordinal));
+        Assert.DoesNotContain(forEveryTeam, line => Regex.IsMatch(line, "^one-time step for [0-9.]+: If "));
+        Assert.Contains("for 2.0.0: If applications call Kibana", printed[printed.IndexOf("If you use Kibana:") + 1]);
     }
 
     /// <summary>
@@ -225,7 +301,8 @@ public sealed class ReleasedUpdateTests : IDisposable
     {
         var released = File.ReadAllLines(Path.Combine(ReleasedFolder, "steps.txt"));
 
-        var currentSteps = Changelog.Packaged.Steps(after: new(0, 0), upTo: NewestRelease());
+        var currentSteps = Changelog.Packaged.Steps(after: new(0, 0), upTo: NewestRelease())
+            .Select(step => $"for {step.Release}: {step.Text}");
 
         Assert.Equal(released.Order(StringComparer.Ordinal), currentSteps.Order(StringComparer.Ordinal));
     }

@@ -2,16 +2,23 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Features.Documentation;
 
+/// <summary>A numbered step of the changelog, which a team takes once when it updates to <paramref name="Release"/>.</summary>
+internal sealed record UpdateStep(Version Release, string Heading, string Text)
+{
+    /// <summary>True if only some teams need the step. Its heading says which, as in "If you use Kibana".</summary>
+    public bool IsConditional => Heading.StartsWith("If ", StringComparison.Ordinal);
+}
+
 /// <summary>Quorum's changelog. It is embedded in the packages, because a team's repository does not have the file.</summary>
 internal sealed partial class Changelog(string text)
 {
     public const string FileName = "CHANGELOG.md";
 
     /// <summary>
-    /// The changelog headings that list a team's steps after a Quorum update. If an update spans several releases, every release's "Do this
-    /// first" steps are printed first, because they must be done before any step that deploys.
+    /// The headings of the steps that every team must take. If an update spans several releases, every release's "Do this first" steps are
+    /// printed first, because they must be done before any step that deploys.
     /// </summary>
-    private static readonly string[] StepsHeadings = ["### Do this first", "### Do this once after the update"];
+    private static readonly string[] HeadingsForEveryTeam = ["Do this first", "Do this once after the update"];
 
     public static Changelog Packaged
     {
@@ -24,26 +31,25 @@ internal sealed partial class Changelog(string text)
 
     public string Text => text;
 
-    /// <summary>Returns the steps that a team must take to update from one release to another, in order.</summary>
-    public IEnumerable<string> Steps(Version after, Version upTo) =>
-        StepsHeadings.SelectMany(heading => StepsUnder(heading, after, upTo));
+    /// <summary>Returns the steps of an update from one release to another. Those that every team must take come first.</summary>
+    public IEnumerable<UpdateStep> Steps(Version after, Version upTo)
+    {
+        var steps = AllSteps().Where(step => step.Release > after && step.Release <= upTo).OrderBy(step => step.Release).ToList();
+        var conditions = steps.Where(step => step.IsConditional).Select(step => step.Heading);
+        return HeadingsForEveryTeam.Union(conditions).SelectMany(heading => steps.Where(step => step.Heading == heading));
+    }
 
-    private IEnumerable<string> StepsUnder(string heading, Version after, Version upTo) =>
+    private IEnumerable<UpdateStep> AllSteps() =>
         from section in text.ReplaceLineEndings("\n").Split("\n## ")
         let release = ReleaseOf(section)
-        where release > after && release <= upTo
-        orderby release
-        from step in StepsIn(section, heading)
-        select $"for {release}: {step}";
+        where release is not null
+        from part in section.Split("\n### ")
+        let heading = ToPlainText(part.Split('\n')[0])
+        from step in Step().Matches(part)
+        select new UpdateStep(release, heading, ToPlainText(step.Groups["text"].Value));
 
     private static Version? ReleaseOf(string section) =>
         Version.TryParse(section.Split(' ', '\n')[0], out var release) ? release : null;
-
-    private static IEnumerable<string> StepsIn(string section, string heading)
-    {
-        var steps = section.Split(heading).ElementAtOrDefault(1)?.Split("\n### ")[0] ?? "";
-        return Step().Matches(steps).Select(step => ToPlainText(step.Groups["text"].Value));
-    }
 
     private static string ToPlainText(string markdown) =>
         Link().Replace(Spaces().Replace(markdown, " "), "${text}").Replace("`", "", StringComparison.Ordinal);

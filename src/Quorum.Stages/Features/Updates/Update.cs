@@ -87,9 +87,15 @@ internal sealed partial class Update(string root, string? packagedFolder = null)
         return steps.Count == 0 ? outcome : WithSteps(outcome, steps);
     }
 
-    private static StageOutcome WithSteps(StageOutcome outcome, List<string> steps)
+    private static StageOutcome WithSteps(StageOutcome outcome, List<UpdateStep> steps)
     {
-        foreach (var step in steps) outcome = outcome.Advising($"one-time step {step}");
+        const string forEveryTeam = "read all steps that apply to you before you deploy. Every team must take these";
+        foreach (var group in steps.GroupBy(step => step.IsConditional ? step.Heading : forEveryTeam))
+        {
+            outcome = outcome.Advising($"{group.Key}:");
+            foreach (var step in group) outcome = outcome.Advising($"one-time step for {step.Release}: {step.Text}");
+        }
+
         return outcome.Advising($"to read these steps again and see what is new: {Advice.Docs("changelog")}");
     }
 
