@@ -47,8 +47,8 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         Assert.True(deploy.ExitCode == 0, deploy.All);
         string[] told = ["would create", "would build quorum/elasticsearch:", "would push quorum/elasticsearch:", "there is no stack yet"];
         Assert.All(told, said => Assert.Contains(said, deploy.Output, StringComparison.Ordinal));
-        Assert.All(_account.PulumiCalls, call => Assert.Matches("^(version|stack select --stack staging --non-interactive)$", call));
-        Assert.Contains("stack select --stack staging --non-interactive", _account.PulumiCalls);
+        Assert.All(_account.PulumiCalls, call => Assert.Matches("^(version|--non-interactive stack select --stack staging)$", call));
+        Assert.Contains("--non-interactive stack select --stack staging", _account.PulumiCalls);
         Assert.False(File.Exists(_copy.At("infra/Pulumi.staging.yaml")));
 
         async Task<ProcessResult> TellAsync(string[] arguments)

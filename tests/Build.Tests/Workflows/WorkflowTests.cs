@@ -323,8 +323,8 @@ public sealed partial class WorkflowTests
     public void PulumiCli_OfTheWorkflows_IsTheOneOfThePackages()
     {
         var packages = File.ReadAllText(Path.Combine(ProcessRun.Repository, "Directory.Packages.props"));
-        Assert.Equal("3.259.0", File.ReadAllText(Path.Combine(ProcessRun.Repository, "infra", ".pulumi.version")).Trim());
-        Assert.Contains("Include=\"Pulumi.Automation\" Version=\"3.112.1\"", packages, StringComparison.Ordinal);
+        Assert.Equal("3.284.0", File.ReadAllText(Path.Combine(ProcessRun.Repository, "infra", ".pulumi.version")).Trim());
+        Assert.Contains("Include=\"Pulumi.Automation\" Version=\"3.122.3\"", packages, StringComparison.Ordinal);
     }
 
     private static List<Yaml> Uses(string action)

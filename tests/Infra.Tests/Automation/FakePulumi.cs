@@ -10,6 +10,8 @@ public sealed class PathCollection;
 /// <summary>A <c>pulumi</c> for the PATH that writes down how it is called, and has an answer for each command.</summary>
 internal sealed class FakePulumi : IDisposable
 {
+    private const string EventLogOption = "--event-log=";
+
     private readonly string? path = Environment.GetEnvironmentVariable("PATH");
     private readonly ConcurrentDictionary<string, Action<StubCall>> answers = new();
     private readonly ConcurrentQueue<StubCall> calls = new();
@@ -23,7 +25,7 @@ internal sealed class FakePulumi : IDisposable
         Answer("output", call => call.Print("{}"));
         Answer("export", call => call.Print(State));
         // An import discards the pending operations. Under another name, nothing reads them.
-        Answer("import", call => State = File.ReadAllText(call.Arguments[3]).Replace("\"pending_operations\"", "\"discarded\""));
+        Answer("import", call => State = File.ReadAllText(CommandOf(call)[3]).Replace("\"pending_operations\"", "\"discarded\""));
         Answer("history", call => call.Print("[]"));
         Plan("""{"same":3}""");
         program = new(Root, "pulumi", Receive, preferScript: true);
@@ -35,9 +37,14 @@ internal sealed class FakePulumi : IDisposable
     /// <summary>What an export prints.</summary>
     public string State { get; set; } = """{"version":3,"deployment":{}}""";
 
-    /// <summary>One line for each call; the event log's path, which is random, is shown as FILE.</summary>
-    public IReadOnlyList<string> Calls =>
-        [.. calls.Select(call => Regex.Replace(string.Join(' ', call.Arguments), "--event-log .+", "--event-log FILE"))];
+    /// <summary>One line for each call, from the command's name on.</summary>
+    public IReadOnlyList<string> Calls => [.. calls.Select(call => string.Join(' ', CommandOf(call)))];
+
+    /// <summary>All arguments of each call; the event log's path, which is random, is shown as FILE.</summary>
+    public IReadOnlyList<string> CommandLines =>
+    [
+        .. calls.Select(call => string.Join(' ', call.Arguments.Select(word => IsEventLog(word) ? $"{EventLogOption}FILE" : word))),
+    ];
 
     /// <summary>The calls that work on a stack, with their folders and variables.</summary>
     public IEnumerable<StubCall> StackCalls => calls.Where(call => call.Arguments[0] != "version");
@@ -69,7 +76,7 @@ internal sealed class FakePulumi : IDisposable
     /// <summary>Returns an answer that appends to the call's event log, if it has one.</summary>
     public static Action<StubCall> Log(params IEnumerable<string> events) => call =>
     {
-        if (call.Arguments is not [.., "--event-log", var file]) return;
+        if (call.Arguments.Find(IsEventLog)?[EventLogOption.Length..] is not { } file) return;
 
         using var log = new StreamWriter(new FileStream(file, FileMode.Append, FileAccess.Write, FileShare.ReadWrite));
         foreach (var line in events) log.Write(line + "\n");
@@ -97,6 +104,12 @@ internal sealed class FakePulumi : IDisposable
         Directory.Delete(Root, recursive: true);
     }
 
+    private static bool IsEventLog(string argument) => argument.StartsWith(EventLogOption, StringComparison.Ordinal);
+
+    // The Automation API puts these two options before the command.
+    private static string[] CommandOf(StubCall call) =>
+        [.. call.Arguments.SkipWhile(word => word == "--non-interactive" || IsEventLog(word))];
+
     private static string SurroundingsOf(StubCall call)
     {
         var backend = call.Variables.GetValueOrDefault("PULUMI_BACKEND_URL");
@@ -107,7 +120,8 @@ internal sealed class FakePulumi : IDisposable
     private void Receive(StubCall call)
     {
         calls.Enqueue(call);
-        var command = call.Arguments is ["stack", var name, ..] ? name : call.Arguments[0];
+        var words = CommandOf(call);
+        var command = words is ["stack", var name, ..] ? name : words[0];
         answers.GetValueOrDefault(command)?.Invoke(call);
     }
 }

@@ -24,27 +24,54 @@ public sealed class PulumiProvisionerTests : PulumiTest
         Assert.Equal(3, result.Outputs.Slots.Count);
         var config = string.Join(' ', Settings.WithInfraOptions(options).Infra.ToKeys()
             .Select(pair => $"--plaintext quorum:{pair.Key}={pair.Value}"));
-        const string tail = "--color never --exec-kind auto.local --stack prod --non-interactive --event-log FILE";
-        const string history = "stack history --json --show-secrets --page-size 1 --page 1 --stack prod --non-interactive";
-        string[] outputs =
-            ["stack output --json --stack prod --non-interactive", "stack output --json --show-secrets --stack prod --non-interactive"];
+        const string plain = "--non-interactive";
+        const string withEvents = "--non-interactive --event-log=FILE";
+        const string tail = "--color never --exec-kind auto.local --stack prod";
         Assert.Equal(
         [
             "version",
-            "stack select --stack prod --non-interactive",
-            "stack export --stack prod --show-secrets --non-interactive",
-            $"config set-all --stack prod {config} --plaintext aws:region=eu-central-1 "
-                + "--plaintext aws:allowedAccountIds=[\"123456789012\"] --non-interactive",
-            $"preview --refresh {tail}",
-            $"up --yes --skip-preview --refresh --message ProvisionInfra {tail}",
-            .. outputs,
-            history,
-            "stack export --stack prod --show-secrets --non-interactive",
-        ], pulumi.Calls);
+            $"{plain} stack select --stack prod",
+            $"{plain} stack export --stack prod --show-secrets",
+            $"{plain} config set-all --stack prod {config} --plaintext aws:region=eu-central-1 "
+                + "--plaintext aws:allowedAccountIds=[\"123456789012\"]",
+            $"{withEvents} preview --refresh {tail}",
+            $"{withEvents} up --yes --skip-preview --refresh --message ProvisionInfra {tail}",
+            $"{plain} stack output --json --stack prod",
+            $"{plain} stack output --json --show-secrets --stack prod",
+            $"{plain} stack history --json --show-secrets --page-size 1 --page 1 --stack prod",
+            $"{plain} stack export --stack prod --show-secrets",
+        ], pulumi.CommandLines);
         var place = $"{Path.Combine(pulumi.Root, "infra")} file:///state";
         Assert.Equal([place, $"{place} true"], pulumi.Surroundings.Order(StringComparer.Ordinal));
         Assert.All(pulumi.StackCalls, call => Assert.Equal("false", call.Variables.GetValueOrDefault("RunAnalyzers")));
         Assert.Contains(progress, item => item is { Item: "private-a", State: "create" });
+    }
+
+    [Fact]
+    public async Task RunAsync_NoStackYet_CreatesItWithItsNameLast()
+    {
+        pulumi.Plan("""{"create":1}""", $"create {Vpc}");
+        pulumi.Answer("select", pulumi.Until("stack init", FakePulumi.Fail(6, "error: no stack named 'prod' found")));
+        await RunAsync("stateBackend=file:///state secretsProvider=awskms://alias/x");
+        Assert.Single(pulumi.Calls, "stack init --secrets-provider awskms://alias/x -- prod");
+    }
+
+    [Fact]
+    public async Task RunAsync_MSBuildServerIsOn_SwitchesItOffForPulumi()
+    {
+        const string name = "DOTNET_CLI_USE_MSBUILD_SERVER";
+        var before = Environment.GetEnvironmentVariable(name);
+        Environment.SetEnvironmentVariable(name, "true");
+        try
+        {
+            await RunAsync();
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable(name, before);
+        }
+
+        Assert.Equal(["false"], pulumi.StackCalls.Select(call => call.Variables.GetValueOrDefault(name)).Distinct());
     }
 
     [Fact]
@@ -63,7 +90,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         var changes = await PreviewAsync();
         Assert.Contains(changes, change => change.Type == "aws:ec2/vpc:Vpc");
         Assert.All(changes, change => Assert.Equal("create", change.Change));
-        Assert.Equal(["version", "stack select --stack prod --non-interactive"], pulumi.Calls);
+        Assert.Equal(["version", "stack select --stack prod"], pulumi.Calls);
     }
 
     // The engine previews with the configuration in the stack's file.
@@ -124,7 +151,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         Assert.Contains("--allow es-a1-data", error.Remedy.ToString(), StringComparison.Ordinal);
         Assert.False(pulumi.Called("up"));
         Assert.Equal(StageResult.Changed, (await RunAsync("allow=es-a1-data")).Outcome.Result);
-        Assert.True(pulumi.Called($"state unprotect {urn}") && pulumi.Called("up"));
+        Assert.True(pulumi.Called($"state unprotect --stack prod -- {urn}") && pulumi.Called("up"));
     }
 
     [Fact]
@@ -148,7 +175,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         HoldsClusterLock = holdsClusterLock;
         await NoteKilledRunAsync(holdsClusterLock ? "another machine" : Processes.HostIdentity);
         await (command == "destroy" ? DestroyAsync() : (Task)RunAsync());
-        Assert.Single(pulumi.Calls, "cancel --yes --stack prod --non-interactive");
+        Assert.Single(pulumi.Calls, "cancel --yes --stack prod");
     }
 
     /// <summary>Hosted runners share their user and their name, and one's process is none of another.</summary>
@@ -288,7 +315,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
             "--exclude urn:pulumi:staging::quorum::quorum:index:Cluster$quorum:index:Slot$aws:ebs/volume:Volume::es-a1-data", destroy,
             StringComparison.Ordinal);
         Assert.DoesNotContain("::vpc", destroy, StringComparison.Ordinal);
-        Assert.Equal(2, pulumi.Calls.Count(call => call.StartsWith("state unprotect")));
+        Assert.Equal(2, pulumi.Calls.Count(call => call.StartsWith("state unprotect --stack prod -- urn:")));
         Assert.Contains("kept", outcome.Summary, StringComparison.Ordinal);
     }
 

@@ -27,7 +27,7 @@ public sealed class ForeignTagTests : PulumiTest
         var replayOutputChange = FakePulumi.Replay(20);
         pulumi.Answer("preview", call =>
         {
-            if (call.Arguments[1] == "--refresh") FakePulumi.Log(JsonSerializer.Serialize(step))(call);
+            if (call.Arguments.Contains("--refresh")) FakePulumi.Log(JsonSerializer.Serialize(step))(call);
             replayOutputChange(call);
         });
 

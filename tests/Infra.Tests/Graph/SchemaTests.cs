@@ -5,8 +5,8 @@ using Pulumi;
 namespace Infra.Tests.Graph;
 
 /// <summary>
-/// Names and types that the program uses, held against the provider's schema: Data/provider-schema.json is made from the npm package of the
-/// same provider, and from nothing that the stand-in for the .NET package is made from.
+/// Names and types that the program uses, held against the provider's schema: Data/provider-schema.json is made from the TypeScript SDK of
+/// the same provider, and from nothing that the stand-in for the .NET package is made from.
 /// </summary>
 public sealed class SchemaTests
 {

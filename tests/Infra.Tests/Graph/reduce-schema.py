@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Reduces the type declarations of the npm package @pulumi/aws to names and types, for Data/provider-schema.json:
+"""Reduces the TypeScript source of the package @pulumi/aws to names and types, for Data/provider-schema.json:
 
-    npm pack @pulumi/aws@7.48.0 && tar xzf pulumi-aws-7.48.0.tgz
-    python3 reduce-schema.py package NAME... > ../Data/provider-schema.json
+    git clone --depth 1 --branch v7.58.0 https://github.com/pulumi/pulumi-aws
+    python3 reduce-schema.py pulumi-aws/sdk/nodejs NAME... > ../Data/provider-schema.json
 
 NAME: a resource's type token, e.g. aws:ec2/vpc:Vpc, or a nested type, e.g. ec2.LaunchTemplateMonitoring. Knows nothing of workshop/standins/:
-the two must agree without a common source in this repository.
+the two must agree without a common source in this repository. The source does not state its version, so update it in COMMENT too.
 """
 import json
 import pathlib
@@ -13,8 +13,8 @@ import re
 import sys
 
 package, names = pathlib.Path(sys.argv[1]), sorted(sys.argv[2:])
-COMMENT = ("Names and types of the arguments that infra/ uses, made by Graph/reduce-schema.py from the declarations (*.d.ts) of the npm "
-           f"package @pulumi/aws {json.loads((package / 'package.json').read_text())['version']}. Types: string, number, boolean, []X a list, "
+COMMENT = ("Names and types of the arguments that infra/ uses, made by Graph/reduce-schema.py from the TypeScript source of the "
+           "package @pulumi/aws 7.58.0. Types: string, number, boolean, []X a list, "
            "{}string a map, module.Name another line; 'required' follows.")
 
 
@@ -22,11 +22,11 @@ def declaration(name):
     """The body of the interface."""
     if name.startswith("aws:"):
         path, name = name.removeprefix("aws:").split(":")
-        return re.search(rf"^export interface {name}Args \{{\n(.*?)^\}}", (package / f"{path}.d.ts").read_text(), flags=re.S | re.M)[1]
+        return re.search(rf"^export interface {name}Args \{{\n(.*?)^\}}", (package / f"{path}.ts").read_text(), flags=re.S | re.M)[1]
     module, name = name.split(".")
-    inputs = (package / "types/input.d.ts").read_text()
-    space = re.search(rf"^export declare namespace {module} \{{\n(.*?)^\}}", inputs, flags=re.S | re.M)[1]
-    return re.search(rf"^    interface {name} \{{\n(.*?)^    \}}", space, flags=re.S | re.M)[1]
+    inputs = (package / "types/input.ts").read_text()
+    space = re.search(rf"^export namespace {module} \{{\n(.*?)^\}}", inputs, flags=re.S | re.M)[1]
+    return re.search(rf"^    export interface {name} \{{\n(.*?)^    \}}", space, flags=re.S | re.M)[1]
 
 
 def plain(text):

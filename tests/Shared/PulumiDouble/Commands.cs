@@ -25,13 +25,17 @@ internal sealed class CliException(string message, int exitCode = 1) : Exception
 /// </summary>
 internal sealed class Commands(string buckets, LocalAccessKey administrator, string[] args)
 {
+    private const string EventLogOption = "--event-log=";
+
     private static readonly Version CliVersion = new(Environment.GetEnvironmentVariable("PULUMI_DOUBLE_VERSION") ?? "3.200.0");
 
     private readonly StateBucket state = new(buckets, Environment.GetEnvironmentVariable("PULUMI_BACKEND_URL"));
-    private readonly StackFile file = new(
-        $"Pulumi.{Option(args, "--stack") ?? (args is ["stack", "init", var name, ..] ? name : "")}.yaml");
+    private readonly StackFile file = new($"Pulumi.{StackIn(args)}.yaml");
 
-    private string Stack => Option(args, "--stack") ?? args[2];
+    private string Stack => StackIn(args);
+
+    // The Automation API puts these two options before the command.
+    private string[] Command => [.. args.SkipWhile(word => word == "--non-interactive" || IsEventLog(word))];
 
     private QuorumSettings Settings =>
         Configs.Local(state.Resources) with { Profile = Stack, Region = Caller.Region, LocalPort = new Uri(Caller.Endpoint).Port };
@@ -42,7 +46,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     private List<string>? Targets => args.Contains("--target") ? [.. All("--target").Except([RootUrn])] : null;
 
-    public Task RunAsync() => args switch
+    public Task RunAsync() => Command switch
     {
         ["version", ..] => SayAsync($"v{CliVersion}"),
         ["login", ..] => state.OpenAsync(),
@@ -57,7 +61,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         ["destroy", ..] when file.Config.Count == 0 && CliVersion.Minor < 249 =>
             throw new CliException($"validating stack config: Stack '{Stack}' is missing configuration values"),
         ["destroy", ..] => UpdateAsync(engine => engine.DestroyAsync([.. All("--exclude")], default)),
-        ["state", "unprotect", var urn, ..] => UpdateAsync(engine => engine.UnprotectAsync(urn, default)),
+        ["state", "unprotect", .., "--", var urn] => UpdateAsync(engine => engine.UnprotectAsync(urn, default)),
         ["stack", "import", ..] => UpdateAsync(ImportAsync),
         ["stack", "output", ..] => PrintAsync(stack => stack.Graph.Outputs),
         ["stack", "export", ..] => PrintAsync(ExportOf),
@@ -66,6 +70,11 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     };
 
     private static string? Option(string[] args, string name) => Array.IndexOf(args, name) is var at and >= 0 ? args[at + 1] : null;
+
+    // Only "stack init" names its stack without an option.
+    private static string StackIn(string[] args) => Option(args, "--stack") ?? (args is [.., "--", var name] ? name : "");
+
+    private static bool IsEventLog(string argument) => argument.StartsWith(EventLogOption, StringComparison.Ordinal);
 
     private IEnumerable<string> All(string name) => args.Zip(args.Skip(1)).Where(pair => pair.First == name).Select(pair => pair.Second);
 
@@ -246,6 +255,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     // As the engine writes its event log: a JSON object on each line.
     private void Tell(object told)
     {
-        if (Option(args, "--event-log") is { } log) File.AppendAllLines(log, [JsonSerializer.Serialize(told, JsonSerializerOptions.Web)]);
+        if (args.FirstOrDefault(IsEventLog)?[EventLogOption.Length..] is { } log)
+            File.AppendAllLines(log, [JsonSerializer.Serialize(told, JsonSerializerOptions.Web)]);
     }
 }

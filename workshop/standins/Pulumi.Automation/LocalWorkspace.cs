@@ -32,7 +32,7 @@ public sealed class LocalWorkspace
         catch (StackNotFoundException)
         {
             string[] provider = args.SecretsProvider is { } given ? ["--secrets-provider", given] : [];
-            await stack.Workspace.Cli.RunAsync(["stack", "init", args.StackName, .. provider, "--non-interactive"], cancellationToken);
+            await stack.Workspace.Cli.RunAsync(["stack", "init", .. provider, "--", args.StackName], cancellationToken);
         }
 
         return stack;
@@ -48,6 +48,6 @@ public sealed class LocalWorkspace
     private static async Task<WorkspaceStack> OpenAsync(LocalProgramArgs args, CancellationToken cancellation)
     {
         var cli = new PulumiCli(args.WorkDir, args.EnvironmentVariables);
-        return new(args.StackName, new(cli, (await cli.RunAsync(["version"], cancellation)).Trim().TrimStart('v')));
+        return new(args.StackName, new(cli, await cli.ReadVersionAsync(cancellation)));
     }
 }

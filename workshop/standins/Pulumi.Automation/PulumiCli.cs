@@ -11,7 +11,14 @@ internal sealed class PulumiCli(string workDir, IDictionary<string, string?> env
 
     /// <returns>Standard output.</returns>
     /// <exception cref="CommandException">The command failed.</exception>
-    public async Task<string> RunAsync(IEnumerable<string> args, CancellationToken cancellation)
+    public Task<string> RunAsync(IEnumerable<string> args, CancellationToken cancellation) =>
+        ExecuteAsync(["--non-interactive", .. args], cancellation);
+
+    /// <summary>Returns the CLI's version, without the leading v.</summary>
+    public async Task<string> ReadVersionAsync(CancellationToken cancellation) =>
+        (await ExecuteAsync(["version"], cancellation)).Trim().TrimStart('v');
+
+    private async Task<string> ExecuteAsync(IEnumerable<string> args, CancellationToken cancellation)
     {
         var start = new ProcessStartInfo("pulumi", args)
         {
@@ -41,7 +48,7 @@ internal sealed class PulumiCli(string workDir, IDictionary<string, string?> env
         try
         {
             var withLog = new PulumiCli(workDir, new Dictionary<string, string?>(environment) { ["PULUMI_DEBUG_COMMANDS"] = "true" });
-            var running = withLog.RunAsync([.. args, "--event-log", log], cancellation);
+            var running = withLog.RunAsync([$"--event-log={log}", .. args], cancellation);
             using var reader = new StreamReader(new FileStream(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
             var text = "";
             for (var ended = false; !ended;)

@@ -58,7 +58,7 @@ public sealed class WorkspaceStack : IDisposable
     public Task SetAllConfigAsync(IDictionary<string, ConfigValue> configMap, CancellationToken cancellationToken)
     {
         var values = configMap.SelectMany(pair => new[] { "--plaintext", $"{pair.Key}={pair.Value.Value}" });
-        return Workspace.Cli.RunAsync(["config", "set-all", "--stack", Name, .. values, "--non-interactive"], cancellationToken);
+        return Workspace.Cli.RunAsync(["config", "set-all", "--stack", Name, .. values], cancellationToken);
     }
 
     public async Task<PreviewResult> PreviewAsync(PreviewOptions options, CancellationToken cancellationToken)
@@ -103,7 +103,7 @@ public sealed class WorkspaceStack : IDisposable
 
     public async Task<StackDeployment> ExportStackAsync(CancellationToken cancellationToken)
     {
-        string[] args = ["stack", "export", "--stack", Name, "--show-secrets", "--non-interactive"];
+        string[] args = ["stack", "export", "--stack", Name, "--show-secrets"];
         return new(JsonSerializer.Deserialize<JsonElement>(await Workspace.Cli.RunAsync(args, cancellationToken)));
     }
 
@@ -124,12 +124,12 @@ public sealed class WorkspaceStack : IDisposable
     public Task CancelAsync(CancellationToken cancellationToken) => RunAsync(["cancel", "--yes"], cancellationToken);
 
     public Task UnprotectAsync(string urn, CancellationToken cancellationToken) =>
-        RunAsync(["state", "unprotect", urn], cancellationToken);
+        Workspace.Cli.RunAsync(["state", "unprotect", "--stack", Name, "--", urn], cancellationToken);
 
     public void Dispose() { }
 
     internal Task<string> RunAsync(string[] command, CancellationToken cancellation) =>
-        Workspace.Cli.RunAsync([.. command, "--stack", Name, "--non-interactive"], cancellation);
+        Workspace.Cli.RunAsync([.. command, "--stack", Name], cancellation);
 
     private Task UpdateAsync(string[] command, UpdateOptions options, Action<EngineEvent>? onEvent, CancellationToken cancellation)
     {
@@ -138,10 +138,10 @@ public sealed class WorkspaceStack : IDisposable
             .. command,
             .. options is PreviewOptions { Refresh: true } or UpOptions { Refresh: true } ? ["--refresh"] : Array.Empty<string>(),
             .. options.Message is { } message ? ["--message", message] : Array.Empty<string>(),
-            .. options.Target.SelectMany(urn => new[] { "--target", urn }),
             .. options.Exclude.SelectMany(urn => new[] { "--exclude", urn }),
+            .. options.Target.SelectMany(urn => new[] { "--target", urn }),
             .. options.Color is { } color ? ["--color", color] : Array.Empty<string>(),
-            "--exec-kind", "auto.local", "--stack", Name, "--non-interactive",
+            "--exec-kind", "auto.local", "--stack", Name,
         ];
         return onEvent is null ? Workspace.Cli.RunAsync(args, cancellation) : Workspace.Cli.RunAsync(args, onEvent, cancellation);
     }

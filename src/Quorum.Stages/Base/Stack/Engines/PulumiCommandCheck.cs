@@ -23,7 +23,7 @@ internal static class PulumiCommandCheck
             throw new StageException("Quorum needs the Pulumi CLI to read the cluster's stack, but no pulumi is on the PATH.", Remedy);
     }
 
-    /// <param name="version">As printed by the CLI, e.g. <c>3.259.0</c> or <c>v3.259.0-alpha.1</c>.</param>
+    /// <param name="version">As printed by the CLI, e.g. <c>3.284.0</c> or <c>v3.284.0-alpha.1</c>.</param>
     /// <exception cref="StageException">It is too old, of another major version, or not readable.</exception>
     public static void ThrowIfTooOld(string version, Version? oldest = null, string who = "this pipeline")
     {

@@ -31,6 +31,8 @@ internal sealed class PulumiSession(QuorumSettings settings)
                 ["AWS_REGION"] = settings.Region,
                 // Pulumi compiles infra/ for each preview and update, and the analyzers would take most of that time.
                 ["RunAnalyzers"] = "false",
+                // All of a user's builds share MSBuild's server, and Pulumi's language host before 3.122.3 kills it under another run.
+                ["DOTNET_CLI_USE_MSBUILD_SERVER"] = "false",
             },
         };
         if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
