@@ -11,7 +11,6 @@ if (HostOptions.Parse(args, problems) is not { } options)
     return ExitCodes.BadInput;
 }
 
-if (options.Background) TerminalSession.Detach();
 var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End);
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, options.Background ? Ignore : End);

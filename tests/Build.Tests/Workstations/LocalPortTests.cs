@@ -70,7 +70,6 @@ public sealed class LocalPortTests
         }
     }
 
-    /// <summary>The embedded AWS detaches itself from the terminal, because macOS has no <c>setsid</c> program.</summary>
     [Fact]
     public async Task EmbeddedAws_AfterCtrlCAndAClosedTerminal_KeepsRunningInItsOwnSession()
     {

@@ -35,18 +35,12 @@ internal sealed partial record WorkflowSource(string Repository, string Commit, 
     private static string? Git(string root, params string[] arguments)
     {
         // Without --git-dir, git could use a repository in a parent folder.
-        var start = new ProcessStartInfo("git", ["--git-dir", Path.Combine(root, ".git"), .. arguments])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        string[] command = ["--git-dir", Path.Combine(root, ".git"), .. arguments];
         try
         {
-            using var git = Process.Start(start)!;
-            git.BeginErrorReadLine();
-            var answer = git.StandardOutput.ReadToEnd().Trim();
-            git.WaitForExit();
-            return git.ExitCode == 0 && answer.Length > 0 ? answer : null;
+            var git = Process.RunAndCaptureText("git", command);
+            var answer = git.StandardOutput.Trim();
+            return git.ExitStatus.ExitCode == 0 && answer.Length > 0 ? answer : null;
         }
         catch (Win32Exception)
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Quorum.Foundation;
 
@@ -71,9 +72,11 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 
     private async Task<int> ExecuteAsync(string[] arguments, Action<string> onLine, bool isLowPriority, CancellationToken cancellation)
     {
-        var start = isLowPriority && OperatingSystem.IsLinux()
-            ? DotNet.StartInfoOf("setsid", root, ["sh", "-c", LowPriorityScript, "sh", "dotnet", Program, .. arguments])
+        var needsOwnSession = isLowPriority && OperatingSystem.IsLinux();
+        var start = needsOwnSession
+            ? DotNet.StartInfoOf("sh", root, ["-c", LowPriorityScript, "sh", "dotnet", Program, .. arguments])
             : DotNet.StartInfoOf("dotnet", root, [Program, .. arguments]);
+        start.StartDetached = needsOwnSession;
         foreach (var (name, value) in variables) start.Environment[name] = value;
 
         using var process = Process.Start(start)!;
@@ -102,7 +105,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     {
         if (variables.ContainsKey(EndToEndChoice.Variable) && !OperatingSystem.IsWindows())
         {
-            using var signal = Process.Start("sh", ["-c", $"kill {process.Id}"]);
+            process.Signal(PosixSignal.SIGTERM);
             process.WaitForExit(TimeSpan.FromMinutes(1));
         }
         process.Kill(entireProcessTree: true);

@@ -19,7 +19,7 @@ internal static partial class GitHubRepository
 
         // Left to itself, gh would choose the upstream of a fork. Without the right to push, origin is somebody else's repository too.
         var origin = GitHubUrl().Match(GitProgram.Read(settings.Root, "config", "remote.origin.url") ?? "");
-        if (origin.Success && Ask($"repos/{origin.Groups["name"]}") is { } found && (bool?)found["permissions"]?["push"] == true)
+        if (origin.Success && Ask($"repos/{origin.Groups["name"]}", output) is { } found && (bool?)found["permissions"]?["push"] == true)
             return $"{found["owner"]?["login"]}@{found["owner"]?["id"]}/{found["name"]}@{found["id"]}";
 
         output.Say(
@@ -28,19 +28,24 @@ internal static partial class GitHubRepository
         return "";
     }
 
-    /// <returns>Null if gh fails or is not installed.</returns>
-    private static JsonNode? Ask(string path)
+    /// <returns>Null if gh is not installed, or if it fails. Its reason is then shown.</returns>
+    private static JsonNode? Ask(string path, IOutput output)
     {
-        var start = new ProcessStartInfo("gh", ["api", path, "--hostname", "github.com"]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("gh", ["api", path, "--hostname", "github.com"])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
 
         // These variables would make gh colour its JSON.
         (start.Environment["CLICOLOR_FORCE"], start.Environment["GH_FORCE_TTY"]) = (null, null);
         try
         {
-            using var gh = Process.Start(start)!;
-            var json = gh.StandardOutput.ReadToEnd();
-            gh.WaitForExit();
-            return gh.ExitCode == 0 ? JsonNode.Parse(json) : null;
+            var gh = Process.RunAndCaptureText(start);
+            if (gh.ExitStatus.ExitCode == 0) return JsonNode.Parse(gh.StandardOutput);
+
+            if (gh.StandardError.Trim() is [_, ..] reason) output.Say(reason);
+            return null;
         }
         catch (Win32Exception)
         {

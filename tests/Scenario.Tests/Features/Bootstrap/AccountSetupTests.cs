@@ -202,12 +202,13 @@ public sealed class AccountSetupTests : BootstrapScenario
 
         Assert.Equal(expected, Option("gitHubRepository"));
         Assert.Equal(expected == "", run.Output.Contains("GitHub cannot deploy"));
+        Assert.Equal(exitCode != 0, run.Output.Contains("gh: Bad credentials"));
 
         void Respond(StubCall call)
         {
             Assert.Equal(["api", "repos/octo-org/octo-repo", "--hostname", "github.com"], call.Arguments);
             call.Print(Repository.Replace("true", mayPush));
-            call.ExitCode = exitCode;
+            if (exitCode != 0) call.Fail(exitCode, "gh: Bad credentials");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class Checkout(string root)
     public Problem? FindGitRefusal()
     {
         if (GitPaths.RepositoryRootOf(root) is not { } repositoryRoot) return null;
-        if (GitProgram.Run(root, ["rev-parse", "--git-dir"], Stream.Null) is not { ExitCode: not 0, Errors: var errors }) return null;
+        if (GitProgram.Run(root, ["rev-parse", "--git-dir"]) is not { ExitCode: not 0, Errors: var errors }) return null;
 
         var folder = repositoryRoot.Replace(Path.DirectorySeparatorChar, '/');
         var addSafeDirectory = ShellCommand.Of($"git config --global --add safe.directory {folder}");

@@ -77,8 +77,8 @@ internal sealed class CommitFolder(string repositoryRoot) : IDisposable
         {
             string[] filterArguments = ["cat-file", "--filters", $"--path={PathIn(repository, path)}", entry.Id];
             if (!isFiltered) repository.CopyTo(entry.Id, file);
-            else if (GitProgram.Run(repository.RepositoryRoot, filterArguments, file) is not { ExitCode: 0 })
-                throw new IOException($"git's filter failed for {path}");
+            else if (GitProgram.Run(repository.RepositoryRoot, filterArguments) is { ExitCode: 0 } filtered) file.Write(filtered.Output);
+            else throw new IOException($"git's filter failed for {path}");
         }
 
         // A pointer whose content is not in this clone stays. It equals no real content, so it never passes for a deployed file.

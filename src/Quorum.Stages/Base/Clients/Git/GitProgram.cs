@@ -15,11 +15,7 @@ internal static class GitProgram
     {
         return GitAnswers.Current.Value is { } answers ? answers.GetOrRead(folder, arguments, Ask) : Ask();
 
-        string? Ask()
-        {
-            using var output = new MemoryStream();
-            return Run(folder, arguments, output) is { ExitCode: 0 } ? Encoding.UTF8.GetString(output.ToArray()).Trim() : null;
-        }
+        string? Ask() => Run(folder, arguments) is { ExitCode: 0, Output: var output } ? Encoding.UTF8.GetString(output).Trim() : null;
     }
 
     /// <summary>Returns the records that git prints for the option <c>-z</c>.</summary>
@@ -27,21 +23,15 @@ internal static class GitProgram
         Read(folder, arguments)?.Split('\0', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     /// <returns>Null if git is not installed.</returns>
-    public static (int ExitCode, string Errors)? Run(string folder, string[] arguments, Stream output)
+    public static (int ExitCode, byte[] Output, string Errors)? Run(string folder, string[] arguments)
     {
         using var git = Start(folder, arguments);
         if (git is null) return null;
 
         git.StandardInput.Close();
-
-        // Drain stderr so that git does not block on a full pipe. A dedicated thread is used because the thread pool may be exhausted.
-        var errors = "";
-        var stderrThread = new Thread(() => errors = git.StandardError.ReadToEnd()) { IsBackground = true };
-        stderrThread.Start();
-        git.StandardOutput.BaseStream.CopyTo(output);
-        stderrThread.Join();
+        var (output, errors) = git.ReadAllBytes();
         git.WaitForExit();
-        return (git.ExitCode, errors);
+        return (git.ExitCode, output, Encoding.UTF8.GetString(errors));
     }
 
     /// <returns>Null if git is not installed.</returns>

@@ -165,8 +165,8 @@ internal sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     {
         foreach (var pid in _folder.FindOrphanProcesses())
         {
-            // SIGTERM lets the process stop its containers. A shell sends the signal because .NET cannot.
-            using var kill = Process.Start("/bin/sh", ["-c", $"kill {pid} 2>/dev/null"]);
+            // SIGTERM lets the process stop its containers.
+            Processes.Terminate(pid);
             await UntilExitedAsync(pid, cancellation);
         }
     }
@@ -257,7 +257,7 @@ internal sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         string[] command =
         [
             Environment.ProcessPath is { } self && Path.GetFileNameWithoutExtension(self) == "dotnet" ? self : "dotnet",
-            OperatingSystem.IsWindows() ? WindowsStart.CopyOf(programFile, Path.Combine(settings.LocalFolder, "program")) : programFile,
+            OperatingSystem.IsWindows() ? CopyOf(programFile) : programFile,
             "serve", "--folder", settings.LocalFolder, "--port", $"{Port}", "--runtime", runtime,
             "--base-images", string.Join(',', settings.BaseImages), "--background",
             .. SimulationReason is null ? [] : new[] { "--obstacle", SimulationReason },
@@ -267,6 +267,10 @@ internal sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             WorkingDirectory = settings.LocalFolder,
             // On Windows, this gives the process its own hidden console, so it keeps running when the terminal closes.
             CreateNoWindow = true,
+            // Elsewhere, a session of its own keeps the terminal's signals away. On Windows, this would take that console away.
+            StartDetached = !OperatingSystem.IsWindows(),
+            // An inherited handle would keep the build's output pipe open until the embedded AWS exits.
+            InheritedHandles = [],
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -279,10 +283,21 @@ internal sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         // Skip the system's CA certificates, which OpenSSL is slow to load. Simulated nodes trust only the cluster's CA.
         if (runtime == "simulated" && OperatingSystem.IsLinux())
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
-        var process = (OperatingSystem.IsWindows() ? WindowsStart.StartWithoutInheritedHandles(start) : Process.Start(start))
+        var process = Process.Start(start)
             ?? throw new StageException("The embedded AWS could not be started.", "check that dotnet is on PATH");
         process.StandardInput.Close();
         return process;
+    }
+
+    // Windows locks the files of a running program, so running the original would block the next build.
+    private string CopyOf(string programFile)
+    {
+        var folder = Path.Combine(settings.LocalFolder, "program");
+        Directory.CreateDirectory(folder);
+        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(programFile)!))
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
+
+        return Path.Combine(folder, Path.GetFileName(programFile));
     }
 
     private string LogTail()

@@ -1,9 +1,10 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Quorum.Base.Clients.Local;
 
-/// <summary>Checks whether a process has exited. A process id is valid only within one machine, boot and PID namespace.</summary>
+/// <summary>Checks and ends processes by their id, which is valid only within one machine, boot and PID namespace.</summary>
 internal static class Processes
 {
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
@@ -23,13 +24,29 @@ internal static class Processes
     {
         try
         {
-            using var process = Process.GetProcessById(id);
-            return !process.HasExited;
+            if (!Process.TryGetProcessById(id, out var process)) return false;
+
+            using (process) return !process.HasExited;
         }
         // Windows denies access to another user's process. Such a process cannot be the one that Quorum started.
-        catch (Exception failure) when (failure is ArgumentException or InvalidOperationException or Win32Exception)
+        catch (Exception failure) when (failure is InvalidOperationException or Win32Exception)
         {
             return false;
+        }
+    }
+
+    /// <summary>Sends SIGTERM, and does not wait for the process to exit. Windows has no such signal.</summary>
+    public static void Terminate(int id)
+    {
+        try
+        {
+            if (!Process.TryGetProcessById(id, out var process)) return;
+
+            using (process) process.Signal(PosixSignal.SIGTERM);
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or Win32Exception)
+        {
+            // The process has just exited, or belongs to another user. The caller finds out which when it waits for the exit.
         }
     }
 

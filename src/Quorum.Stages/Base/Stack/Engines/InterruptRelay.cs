@@ -61,12 +61,8 @@ internal sealed class InterruptRelay : IDisposable
 
     private static IEnumerable<(string Id, string Command)> ChildrenFromPs(string parentPid)
     {
-        var start = new ProcessStartInfo("/bin/ps", "-A -ww -o pid= -o ppid= -o args=")
-        {
-            RedirectStandardOutput = true,
-        };
-        using var ps = Process.Start(start)!;
-        return from line in ps.StandardOutput.ReadToEnd().Split('\n')
+        var ps = Process.RunAndCaptureText("/bin/ps", ["-A", "-ww", "-o", "pid=", "-o", "ppid=", "-o", "args="]);
+        return from line in ps.StandardOutput.Split('\n')
                let columns = line.Split(' ', 3, StringSplitOptions.RemoveEmptyEntries)
                where columns.Length == 3 && columns[1] == parentPid
                select (columns[0], columns[2]);
