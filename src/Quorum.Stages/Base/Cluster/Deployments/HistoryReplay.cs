@@ -71,6 +71,10 @@ internal static class HistoryReplay
 
     private static Deployed AfterNodes(Deployed state, DeploymentStep step, int number)
     {
+        // Release 2.0.0 also stored a point when a run only updated the record of a finished roll. That run changed no node.
+        if (state.LastChange is { State: NodeChangeState.Finished } last && last.Roll == step.Point?.Roll)
+            step = step with { Point = null };
+
         var tried = step.Part?.Content == state.Nodes?.Content ? null : step.Part;
         var change = step.Point is { } point ? WithRollbackPoint(point, BeginAttempt(state, tried)).WithAttempt(number) : state.LastChange;
         if (step.State == StepState.Undone && change is not null) change = change with { State = NodeChangeState.Undone };

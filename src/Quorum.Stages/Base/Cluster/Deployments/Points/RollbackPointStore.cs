@@ -12,6 +12,7 @@ internal sealed class RollbackPointStore(IRollStore store, RollbackPoints points
 {
     private bool _hasSavedLastRollPoint;
     private string? _recordedRollId;
+    private string? _finishedRollId;
 
     public async ValueTask WriteRecordAsync(Goal goal, RollRecord record, CancellationToken cancellation)
     {
@@ -28,7 +29,12 @@ internal sealed class RollbackPointStore(IRollStore store, RollbackPoints points
         await store.WriteRecordAsync(goal, record, cancellation);
     }
 
-    public ValueTask<RollRecord?> ReadRecordAsync(Goal goal, CancellationToken cancellation) => store.ReadRecordAsync(goal, cancellation);
+    public async ValueTask<RollRecord?> ReadRecordAsync(Goal goal, CancellationToken cancellation)
+    {
+        var record = await store.ReadRecordAsync(goal, cancellation);
+        if (record is { End: not (RollEnd.Running or RollEnd.Halted) }) _finishedRollId = record.RollId;
+        return record;
+    }
 
     public ValueTask<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
         store.AcquireAsync(owner, now, expiry, cancellation);
@@ -45,6 +51,9 @@ internal sealed class RollbackPointStore(IRollStore store, RollbackPoints points
 
     private async Task SaveRollbackPointAsync(Goal goal, RollRecord record, CancellationToken cancellation)
     {
+        // A run that restarts nothing may update the record of a finished roll. That roll belongs to an earlier deployment.
+        if (record.RollId == _finishedRollId) return;
+
         if (!_hasSavedLastRollPoint) await points.SaveLastRollPointAsync(cancellation);
         _hasSavedLastRollPoint = true;
 
