@@ -58,7 +58,7 @@ jobs:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always() && vars.NIGHTLY_ROLE_ARN != ''
         with:
           name: nightly
@@ -110,7 +110,7 @@ jobs:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always() && vars.DEPLOY_ROLE_ARN != ''
         with:
           name: restore-drill

@@ -233,7 +233,7 @@ jobs:
         env:
           WHAT: Deployment of ${{ inputs.profile }}
       # This comes before the next build, which writes its own report.html.
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always() && vars.DEPLOY_ROLE_ARN != ''
         with:
           name: deploy-${{ inputs.environment }}
@@ -254,7 +254,7 @@ jobs:
         run: .quorum/.github/scripts/say-cancelled.sh
         env:
           WHAT: Refresh of the instances of ${{ inputs.profile }}
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always() && steps.refresh.outcome != 'skipped'
         with:
           name: refresh-instances-${{ inputs.environment }}

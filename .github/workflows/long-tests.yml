@@ -25,10 +25,13 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the upgrade test starts from the first release
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - uses: actions/setup-dotnet@0f4a354dd5547a28c70b7853dbd95d5b67886e73 # v6.1.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version-file: .node-version
       - run: .github/scripts/install-test-tools.sh
       - run: exec ./build.sh Test
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: scheduled-samples
@@ -44,10 +47,13 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the upgrade test starts from the first release
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - uses: actions/setup-dotnet@0f4a354dd5547a28c70b7853dbd95d5b67886e73 # v6.1.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version-file: .node-version
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/other-machine.sh
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: scheduled-other-machine
@@ -67,12 +73,15 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the upgrade test starts from the first release
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - uses: actions/setup-dotnet@0f4a354dd5547a28c70b7853dbd95d5b67886e73 # v6.1.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version-file: .node-version
       - run: .github/scripts/install-test-tools.sh
       - run: exec ./build.sh TestScenarios --test-part "$PART/2"
         env:
           PART: ${{ matrix.part }}
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: scheduled-scenarios-${{ matrix.part }}
@@ -92,13 +101,16 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the tests of a team's repository start from the first release
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - uses: actions/setup-dotnet@0f4a354dd5547a28c70b7853dbd95d5b67886e73 # v6.1.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version-file: .node-version
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/install-provider.sh
       - run: exec ./build.sh TestScheduled --test-part "$PART/10"
         env:
           PART: ${{ matrix.part }}
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: scheduled-tests-${{ matrix.part }}
@@ -117,7 +129,10 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - uses: actions/setup-dotnet@0f4a354dd5547a28c70b7853dbd95d5b67886e73 # v6.1.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version-file: .node-version
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/pull-official-images.sh
       - run: exec ./build.sh TestContainers --trials scheduled --test-part "$PART/29" --trials-complete "$COMPLETE"
@@ -125,7 +140,7 @@ jobs:
         env:
           PART: ${{ matrix.part }}
           COMPLETE: ${{ inputs.complete }}
-      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: scheduled-trials-${{ matrix.part }}

@@ -46,16 +46,16 @@ runs:
         REGION: ${{ inputs.region }}
         ACCOUNT: ${{ inputs.account }}
     - if: inputs.role != ''
-      uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      uses: actions/setup-dotnet@0f4a354dd5547a28c70b7853dbd95d5b67886e73 # v6.1.0
       with:
         global-json-file: ${{ inputs.folder }}/global.json
     - if: inputs.role != ''
-      uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+      uses: pulumi/actions@0ce33695f880624d4f27bd6db25e680c7df4d551 # v7.2.0
       with:
         pulumi-version-file: ${{ github.action_path }}/../../../infra/.pulumi.version
     - id: role
       if: inputs.role != ''
-      uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
+      uses: aws-actions/configure-aws-credentials@789683517d297d8e6dae7a179e3ab5483a61a739 # v6.3.3
       with:
         role-to-assume: ${{ inputs.role }}
         aws-region: ${{ inputs.region }}

@@ -6,17 +6,16 @@ namespace Build.Tests.Workflows;
 /// <summary>GitHub's own workflow parser and expression evaluator, as it publishes them on npm, in a node process.</summary>
 internal sealed class GitHubSyntax : IDisposable
 {
-    private static readonly string[] Packages = ["@actions/workflow-parser@0.3.61", "@actions/expressions@0.3.61"];
+    private static readonly string[] Packages = ["@actions/workflow-parser@0.3.62", "@actions/expressions@0.3.62"];
 
     // A line for each question, a line for each answer. The packages import JSON as bundlers allow it; node wants to be told.
     private const string Script = """
-        import { register } from 'node:module';
+        import { registerHooks } from 'node:module';
         import { createInterface } from 'node:readline';
         import { readFileSync } from 'node:fs';
-        register('data:text/javascript,' + encodeURIComponent(`
-          import { readFile } from 'node:fs/promises';
-          export const load = async (url, context, next) => url.endsWith('.json')
-            ? { format: 'module', shortCircuit: true, source: 'export default ' + await readFile(new URL(url), 'utf8') } : next(url, context);`));
+        registerHooks({ load: (url, context, next) => url.endsWith('.json')
+          ? { format: 'module', shortCircuit: true, source: 'export default ' + readFileSync(new URL(url), 'utf8') }
+          : next(url, context) });
         const { parseWorkflow, convertWorkflowTemplate, NoOperationTraceWriter } = await import('@actions/workflow-parser');
         const { parseAction, convertActionTemplate } = await import('@actions/workflow-parser/actions/index');
         const { Lexer, Parser, Evaluator, data } = await import('@actions/expressions');

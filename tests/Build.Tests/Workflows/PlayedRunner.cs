@@ -20,6 +20,7 @@ internal sealed partial class PlayedRunner(
     {
         ["actions/checkout"] = "fetch-depth path persist-credentials ref repository",
         ["actions/setup-dotnet"] = "cache dotnet-version global-json-file",
+        ["actions/setup-node"] = "node-version-file",
         ["actions/upload-artifact"] = "if-no-files-found include-hidden-files name path",
         ["actions/download-artifact"] = "merge-multiple name path pattern",
         ["aws-actions/configure-aws-credentials"] = "allowed-account-ids aws-region role-duration-seconds role-to-assume",
@@ -49,6 +50,7 @@ internal sealed partial class PlayedRunner(
             "actions/checkout" => await CheckOutAsync(with),
             "actions/setup-dotnet" =>
                 File.Exists(Path.Combine(Workspace, $"{with["global-json-file"] ?? "global.json"}")) ? "" : "no global.json",
+            "actions/setup-node" => File.Exists(Path.Combine(Workspace, $"{with["node-version-file"]}")) ? "" : "no version file",
             "pulumi/actions" => InstallPulumi(with),
             "aws-actions/configure-aws-credentials" => await AssumeRoleAsync(with),
             "actions/upload-artifact" => Upload(with),

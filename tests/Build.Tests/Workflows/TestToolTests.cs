@@ -38,6 +38,19 @@ public sealed partial class TestToolTests
         Assert.Contains(Script, runs.TakeWhile(run => !run.StartsWith("exec ./build.sh Test", StringComparison.Ordinal)));
     }
 
+    /// <summary>The runner's own Node.js is older than the one that our users have.</summary>
+    [Theory]
+    [InlineData("ci.yml")]
+    [InlineData("long-tests.yml")]
+    public void Jobs_ThatInstallTheTestTools_ChooseNodeFirst(string workflow)
+    {
+        var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", workflow));
+
+        var afterChoosingNode = Regex.Count(text, $@"node-version-file: \.node-version\s+- run: {Script}");
+
+        Assert.Equal(Regex.Count(text, Script), afterChoosingNode);
+    }
+
     [GeneratedRegex(@"Assert\.Skip|Tool\.Needs")]
     private static partial Regex SkipCall();
 
