@@ -29,6 +29,14 @@ public sealed class CronTests
     [InlineData("0 0 0 30 2 ?", null)]
     [InlineData("0 0 0 ? * 8#2", null)]
     [InlineData("0 0 0 * * ? 20266", null)]
+    [InlineData("0 0 0 * * ? 1969", null)]
+    [InlineData("0 0 0 * * ? 2027-2199", "2027-01-01 00:00")]
+    [InlineData("0 0 0 * * ? 0/5", "2030-01-01 00:00")]
+    [InlineData("0 */0 * * * ?", "2026-01-15 12:01")]
+    [InlineData("0 0 0 1 JANL ?", "2027-01-01 00:00")]
+    [InlineData("0 0 0 ? * LW", "2026-01-17 00:00")]
+    [InlineData("0 0 0 ? * L-3", "2026-01-17 00:00")]
+    [InlineData("0 0 0 ? * 0#1", null)]
     public void Schedule_ThatIsValid_HasItsNextRun(string schedule, string? next)
     {
         var cron = new Cron(schedule);
@@ -43,6 +51,7 @@ public sealed class CronTests
     [InlineData("0 0 0 * * *", "must have ?")]
     [InlineData("0 0 0 ? * ?", "must have ?")]
     [InlineData("0 0 0 1,L * ?", "has the day 1,L")]
+    [InlineData("0 0 0 *,? * ?", "has the day *,?")]
     [InlineData("L 0 0 * * ?", "has the second L")]
     [InlineData("0 0 7/#7 * * ?", "has the hour 7/#7")]
     [InlineData("0 0 1--1 * * ?", "has the hour 1--1")]
@@ -50,6 +59,8 @@ public sealed class CronTests
     [InlineData("0 */60 * * * ?", "has the minute */60")]
     [InlineData("0 0 1,24 * * ?", "has the hour 1,24")]
     [InlineData("0 0 0 ? * 0-5", "has the weekday 0")]
+    [InlineData("0 0 0 ? * 2#1,3#1", "has the weekday 2#1,3#1")]
+    [InlineData("0 0 0 * * ? 2030-2029", "has the year 2030-2029")]
     public void Schedule_ThatIsInvalid_ReportsWhyAndNeverRuns(string schedule, string problem)
     {
         var cron = new Cron(schedule);

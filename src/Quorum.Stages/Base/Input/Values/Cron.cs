@@ -8,7 +8,7 @@ namespace Quorum.Base.Input.Values;
 /// <remarks>Elasticsearch's parser is an old fork of Quartz's. It ignores some text that Quartz now refuses, so that text is cut.</remarks>
 internal sealed partial class Cron(string text)
 {
-    private const int Day = 3, Weekday = 5;
+    private const int Day = 3, Month = 4, Weekday = 5, Year = 6;
     private const double MaxIntervalMilliseconds = 99_999 * 86_400_000.0;
 
     private static readonly (string Name, int MaxStep)[] Fields =
@@ -53,28 +53,48 @@ internal sealed partial class Cron(string text)
     public DateTimeOffset? Next(DateTimeOffset after)
     {
         if (Interval is { } interval) return after + interval;
-        if (Problem is not null || NoSuchDayPattern().IsMatch(CutFields[Weekday])) return null;
+        if (Problem is not null) return null;
 
-        return new CronExpression(string.Join(' ', CutFields), TimeZoneInfo.Utc).GetNextValidTimeAfter(after);
+        var years = CronYears.Parse(CutFields.ElementAtOrDefault(Year) ?? "*")!;
+        var expression = string.Join(' ', [.. CutFields[..Year], string.Join(',', years)]);
+        if (years.Length == 0 || !CronExpression.TryParse(expression, out _)) return null;
+
+        return new CronExpression(expression, TimeZoneInfo.Utc).GetNextValidTimeAfter(after);
     }
 
     /// <summary>Tries one field in an otherwise valid expression, so that the error can name the field.</summary>
     private bool IsValid(int index)
     {
         if (!FieldPattern().IsMatch($"{Fields[index].Name} {CutFields[index]}")) return false;
+        if (index == Year) return CronYears.Parse(CutFields[Year]) is not null;
 
-        string[] trial = ["0", "0", "0", "*", "*", "*", "*"];
-        trial[index] = CutFields[index];
+        string[] trial = ["0", "0", "0", "*", "*", "*"];
+        trial[index] = index == Weekday ? NthWeekdayPattern().Replace(CutFields[index], "1", count: 1) : CutFields[index];
         trial[index == Weekday ? Day : Weekday] = "?";
-        return CutFields[index] == "?" ? index is Day or Weekday : CronExpression.TryParse(string.Join(' ', trial), out _);
+        if (CutFields[index].Contains('?')) return CutFields[index] == "?" && index is Day or Weekday;
+
+        return CronExpression.TryParse(string.Join(' ', trial), out _);
+    }
+
+    private static string Cut(string items, int index)
+    {
+        var cut = ZeroStepPattern().Replace(CutItems(items, index), "*");
+        return index switch
+        {
+            // A month has no last or nth one, and a weekday has no offset from the last.
+            Month => Regex.Replace(cut, "(?<=[A-Z]{3})[L#][^,]*", ""),
+            Weekday => Regex.Replace(cut, "^L(-[0-9]{1,2})?W?$", "L"),
+            _ => cut,
+        };
     }
 
     // A step that is zero or too long for its field, as in 0/60, leaves only the first value. No year comes after 9999.
-    private static string Cut(string items, int index) => ItemPattern().Replace(Regex.Replace(items, "[1-9][0-9]{4,}", "9999"), item =>
-    {
-        var hasStep = int.TryParse(item.Groups["step"].Value, CultureInfo.InvariantCulture, out var step);
-        return item.Groups[hasStep && (step == 0 || step > Fields[index].MaxStep) ? "first" : "read"].Value;
-    });
+    private static string CutItems(string items, int index) =>
+        ItemPattern().Replace(Regex.Replace(items, "[1-9][0-9]{4,}", "9999"), item =>
+        {
+            var hasStep = int.TryParse(item.Groups["step"].Value, CultureInfo.InvariantCulture, out var step);
+            return item.Groups[hasStep && (step == 0 || step > Fields[index].MaxStep) ? "first" : "read"].Value;
+        });
 
     // Matches an item of a list. Elasticsearch reads only its start, such as MON in MONDAY.
     [GeneratedRegex("""
@@ -90,7 +110,11 @@ internal sealed partial class Cron(string text)
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex FieldPattern();
 
-    // Matches a weekday that does not exist, as in 8#2. Both parsers accept it, but Quartz then throws.
-    [GeneratedRegex("(?<![0-9])(?!0*[1-7]#)[0-9]+#")]
-    private static partial Regex NoSuchDayPattern();
+    // Matches */0 and /0, which Elasticsearch reads as every value.
+    [GeneratedRegex(@"(?<=^|,)\*?/0+(?=,|$)")]
+    private static partial Regex ZeroStepPattern();
+
+    // Matches an item such as FRI#2. Unlike Quartz, Elasticsearch accepts one of them in a list, or for a day that does not exist.
+    [GeneratedRegex("([0-9]+|SUN|MON|TUE|WED|THU|FRI|SAT)#[1-5](?=,|$)")]
+    private static partial Regex NthWeekdayPattern();
 }
