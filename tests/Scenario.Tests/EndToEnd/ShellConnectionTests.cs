@@ -23,8 +23,8 @@ internal static class ShellConnectionTests
 
         using var engine = new DockerClientBuilder().Build();
         var containers = await engine.Containers.ListContainersAsync(new(), lab.Cancellation);
-        var nodeContainer = containers.First(each => each.Mounts.Any(mount => mount.Source == lab.VolumeFolderOf("es-a1")));
-        var network = new ContainerNetwork(engine, nodeContainer.Labels[ContainerSpec.WorldLabel], lab.Root, nodeContainer.Image)
+        var nodeContainer = containers.First(each => each.Mounts!.Any(mount => mount.Source == lab.VolumeFolderOf("es-a1")));
+        var network = new ContainerNetwork(engine, nodeContainer.Labels![ContainerSpec.WorldLabel], lab.Root, nodeContainer.Image)
         {
             MayEnterNamespace = false,
         };

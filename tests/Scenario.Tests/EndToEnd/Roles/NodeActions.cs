@@ -42,7 +42,7 @@ internal static class NodeActions
         var tasks = await lab.TasksBySlotAsync();
         var task = tasks.Values.First().Split(' ')[0];
         var containers = await engine.Containers.ListContainersAsync(new ContainersListParameters(), lab.Cancellation);
-        return containers.First(container => container.Labels.Values.Contains(task)).ImageID;
+        return containers.First(container => container.Labels!.Values.Contains(task)).ImageID;
     }
 
     private static async Task<(string Output, string Errors)> RunAsync(
