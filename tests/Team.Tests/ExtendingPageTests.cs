@@ -12,7 +12,6 @@ public sealed class ExtendingPageTests(Workstation workstation) : IClassFixture<
     private const string ApplicationProject = """
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>
-          <ItemGroup><PackageReference Include="Nuke.Common" Version="[$(NukeVersion)]" /></ItemGroup>
         </Project>
         """;
 
@@ -26,6 +25,9 @@ public sealed class ExtendingPageTests(Workstation workstation) : IClassFixture<
         Assert.Equal(_page.Files.Count + 2, Regex.Count(_page.Text, "```csharp"));
         await workstation.CloneAsync();
         await workstation.RunAsync("quorum", "./build.sh New --new-folder ../search");
+
+        // The new repository must need nothing from the clone that made it.
+        await workstation.RunAsync(".", "rm -rf quorum origin");
 
         await RunInTheRepositoryAsync();
         await RunInAnApplicationAsync();

@@ -119,7 +119,7 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
         Assert.Contains("audit would be missing from the plan", (await workstation.TryAsync(repo, "./build.sh")).All);
 
         File.Delete(workstation.PathOf("company/nuget.config"));
-        await AssertNewestNukeAsync(newRepo);
+        await AssertNukeIsFixedAsync(newRepo);
         await AssertMissingVersionIsRefusedAsync(newRepo);
 
         static string UncommentExample(string code) => Regex.Replace(code, "// (?!Add )", "");
@@ -159,10 +159,13 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
             """);
     }
 
-    /// <summary>Checks which Nuke version NuGet selects. The test packages are empty, so they are restored into a separate cache.</summary>
-    private async Task AssertNewestNukeAsync(string repo)
+    /// <summary>Checks that only NukeVersion selects Nuke. The test packages are empty, so the restore uses a separate cache.</summary>
+    private async Task AssertNukeIsFixedAsync(string repo)
     {
-        foreach (var version in (string[])["10.1.0", "11.0.0"])
+        var properties = $"{repo}/Directory.Build.props";
+        var original = File.ReadAllText(workstation.PathOf(properties));
+        var expected = Regex.IsMatch(original, "<QuorumVersion>.*-standins") ? "8.0.0" : "10.1.0";
+        foreach (var version in (string[])["9.9.0", "11.0.0"])
         {
             using var package =
                 ZipFile.Open(workstation.PathOf($"{repo}/.nuke/packages/Nuke.Common.{version}.nupkg"), ZipArchiveMode.Create);
@@ -171,7 +174,11 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
         }
 
         await workstation.RunAsync(repo, "NUGET_PACKAGES=$NUGET_PACKAGES-nuke dotnet restore build && rm .nuke/packages/Nuke.*");
-        Assert.Contains("\"Nuke.Common/10.1.0\"", File.ReadAllText(workstation.PathOf($"{repo}/build/obj/project.assets.json")));
+        Assert.Contains($"\"Nuke.Common/{expected}\"", File.ReadAllText(workstation.PathOf($"{repo}/build/obj/project.assets.json")));
+
+        workstation.Edit(properties, text => text.Replace($">{expected}</NukeVersion>", ">8.0.0.1</NukeVersion>"));
+        Assert.Contains("set NukeVersion in Directory.Build.props", (await workstation.TryAsync(repo, "./build.sh --help")).Error);
+        workstation.Write(properties, original);
     }
 
     /// <summary>
