@@ -3,10 +3,6 @@ using System.Text.RegularExpressions;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>Tests that change the process's PATH run after one another, and beside nothing else.</summary>
-[CollectionDefinition("PATH", DisableParallelization = true)]
-public sealed class PathCollection;
-
 /// <summary>A <c>pulumi</c> for the PATH that writes down how it is called, and has an answer for each command.</summary>
 internal sealed class FakePulumi : IDisposable
 {
