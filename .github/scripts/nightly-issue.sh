@@ -100,6 +100,10 @@ follow_output drift none 'Something in prod was changed by hand' 'Prod is as it 
   "To keep a change, write it into \`cluster/\` before the next deployment. \`./build.sh Plan --profile prod\` shows the values.
 This issue is closed by the first nightly that finds no such change."
 
+follow_output retentions none 'A retention in prod does not do what its file says' 'The retentions do what their files say' \
+  "Each line names a definition and its correction. Make it in \`cluster/\`, and deploy it.
+This issue is closed by the first nightly that finds no such retention."
+
 follow_output endings none 'Something in prod ends soon' 'Nothing is due any more' \
   "Each line shows an item that expires and how to renew it. \`./build.sh Docs expiry\` has the complete list.
 This issue is closed by the first nightly that finds nothing due."

@@ -29,6 +29,7 @@ jobs:
       busy: ${{ steps.smoke.outputs.busy || 'false' }} # an empty output would keep the value of a former attempt
       room: ${{ steps.smoke.outputs.room }}
       drift: ${{ steps.smoke.outputs.drift }}
+      retentions: ${{ steps.smoke.outputs.retentions }}
       endings: ${{ steps.smoke.outputs.endings }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

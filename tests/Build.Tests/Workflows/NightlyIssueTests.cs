@@ -9,6 +9,7 @@ public sealed class NightlyIssueTests
     private const string SmokeTitle = "The nightly smoke test of prod fails", DrillTitle = "The nightly restore drill of staging fails";
     private const string LegacyTitle = "The nightly checks fail", ExpiryTitle = "Something in prod ends soon";
     private const string DiskTitle = "The disks of prod last less than 14 days", DriftTitle = "Something in prod was changed by hand";
+    private const string RetentionTitle = "A retention in prod does not do what its file says";
     private const string IdleTitle = "GitHub will soon turn the nightly and weekly runs off";
 
     [Theory]
@@ -54,6 +55,8 @@ public sealed class NightlyIssueTests
     [InlineData("room", "", DiskTitle, "")]
     [InlineData("drift", "none", DriftTitle, "close [7] [--comment] [Prod is as it was deployed again: https://run]")]
     [InlineData("drift", "", DriftTitle, "")]
+    [InlineData("retentions", "6m is ambiguous", RetentionTitle, "comment [7] [--body] [    6m is ambiguous\n\nhttps://run]")]
+    [InlineData("retentions", "none", RetentionTitle, "close [7] [--comment] [The retentions do what their files say: https://run]")]
     [InlineData("endings", "the key ends", $"{ExpiryTitle} (search)", "comment [7] [--body] [    the key ends\n\nhttps://run]")]
     [InlineData("endings", "none", $"{ExpiryTitle} (search)", "close [7] [--comment] [Nothing is due any more: https://run]")]
     [InlineData("endings", "", $"{ExpiryTitle} (search)", "")]

@@ -1,5 +1,6 @@
 using Quorum.Base.Input.Settings;
 using Quorum.Scenarios.Features.Snapshots;
+using Quorum.Scenarios.Guards;
 using Quorum.Scenarios.Operations.Restore.Lifecycles;
 
 namespace Quorum.Scenarios.EndToEnd;
@@ -75,6 +76,10 @@ internal static class LifecycleEndToEnd
             scenario => scenario.Series_SavedInAShrink_ContinueInANewCluster()),
         Of<WaitingStepTests>("ilm-each-step", "indices that were saved at each waiting step continue, here and in a new cluster",
             scenario => scenario.Series_SavedAtEachWaitingStep_ContinueInTheSameAndInANewCluster()),
+        Of<RestoredStateTests>("ilm-read-only", "a global state that was saved under a read-only block restores",
+            scenario => scenario.ReadOnlyBlock_OfTheSnapshot_IsNotRestored()),
+        Of<RetentionMistakeTests>("ilm-whole-stream", "a policy that would delete a whole stream is refused, and the advice saves it",
+            scenario => scenario.StreamWithoutRollover_EvenIfDeployed_IsRefusedAndTheAdviceSavesIt()),
         new("ilm-warm-tier", "a running cluster gets a warm tier, and its warm indices move there", AddWarmTierAsync),
     ];
 

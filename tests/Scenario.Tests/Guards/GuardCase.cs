@@ -21,6 +21,7 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
         FromEdit("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAwsAccount(),
         new("history", "disable user ada", CheckOutOlderCommitAsync),
         FromEdit("version", "downgrade", lab => lab.Set("ElasticsearchVersion", "8.17.1")),
+        FromEdit("node-retention", "would change a retention", lab => lab.SetNodeSetting($"{NodeRetentionTests.Max}: 30d")),
         FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAwsAccount(),
         FromEdit("kibana-image", "kibana.yml", BreakKibanasImage),
         new("rollback", "still contains the rolled-back changes", RollBackAsync),

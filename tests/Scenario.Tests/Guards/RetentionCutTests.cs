@@ -14,24 +14,24 @@ public sealed class RetentionCutTests : LabScenario
         await DeployPolicyWithIndexAsync();
         await CreateIndexAsync("other", "keep-2");
         var tasks = await Lab.TasksAsync();
-        DeclarePolicy("keep", "6m");
+        DeclarePolicy("keep", "360s");
         Lab.ConfigureRecovery("70mb");
-        Lab.Commit("Keep six months");
+        Lab.Commit("Keep six minutes");
 
         var plan = await Lab.MustAsync("Plan");
         var refused = await Lab.RunAsync("Deploy");
 
-        Assert.Matches($"(?s)Deploy will need {Confirm}.* 90d → 6m, which affects the existing orders", plan.Output);
+        Assert.Matches($"(?s)Deploy will need {Confirm}.* 90d → 360s, which affects the existing orders", plan.Output);
         Assert.DoesNotContain("With your consent", plan.Output);
         Assert.False(refused.Succeeded, refused.Output);
-        Assert.Matches(@"90d → 6m, which affects the existing orders\r?\n", refused.Output);
+        Assert.Matches(@"90d → 360s, which affects the existing orders\r?\n", refused.Output);
         Assert.False((await Lab.RunAsync("Deploy --dry-run")).Succeeded);
         Assert.False((await Lab.RunAsync($"Deploy {Confirm}-2")).Succeeded);
         Assert.Equal(tasks, await Lab.TasksAsync());
         Assert.Contains("90d", await Lab.SendAsync("GET", "/_ilm/policy/keep"));
 
         await Lab.MustAsync(PrintedAdvice.AllCommands(refused.Output).First(command => command.Contains("--confirm")));
-        Assert.Contains("6m", await Lab.SendAsync("GET", "/_ilm/policy/keep"));
+        Assert.Contains("360s", await Lab.SendAsync("GET", "/_ilm/policy/keep"));
     }
 
     [Fact]
@@ -77,7 +77,9 @@ public sealed class RetentionCutTests : LabScenario
     public async Task Template_WithAnotherPolicy_NeedsAConfirmationIfAnExistingStreamKeepsLess(
         string file, string pattern, int priority, string policy, bool isCut)
     {
-        foreach (var (name, age) in new[] { ("week", "7d"), ("keep", "90d"), ("year", "365d") }) DeclarePolicy(name, age);
+        const string rollover = """ "hot":{"actions":{"rollover":{"max_age":"1d"}}} """;
+        foreach (var (name, age) in new[] { ("week", "7d"), ("keep", "90d"), ("year", "365d") })
+            Lab.Copy.Write($"cluster/ilm/{name}.json", Ilm.Policy(rollover, Ilm.DeletePhase(age)));
         Lab.Copy.Write(TemplateFile, Template("event*", 200, Using("keep")));
         await Lab.MustAsync("Deploy");
         await Lab.SendAsync("PUT", "/_data_stream/events");
@@ -91,10 +93,8 @@ public sealed class RetentionCutTests : LabScenario
         static string Using(string name) => $$""" "settings":{"index.lifecycle.name":"{{name}}"} """;
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Setting_ThatLimitsRetention_ListsOnlyTheStreamsThatKeepLessAndAsksOnce(bool isInTheImage)
+    [Fact]
+    public async Task Setting_ThatLimitsRetention_ListsOnlyTheStreamsThatKeepLessAndAsksOnce()
     {
         foreach (var (stream, retention) in new[] { ("brief", "30d"), ("events", "90d") })
         {
@@ -103,9 +103,7 @@ public sealed class RetentionCutTests : LabScenario
             await Lab.SendAsync("PUT", $"/_data_stream/{stream}");
         }
 
-        const string setting = "data_streams.lifecycle.retention.max: 30d";
-        if (isInTheImage) Lab.SetNodeSetting(setting);
-        else Lab.Copy.Write("cluster/settings.yml", setting);
+        Lab.Copy.Write("cluster/settings.yml", "data_streams.lifecycle.retention.max: 30d");
 
         Assert.Matches(@"90d → 30d, which affects the existing events\r?\n", await RefusalAsync());
         await Lab.MustAsync($"Deploy {Confirm}");
@@ -174,10 +172,10 @@ public sealed class RetentionCutTests : LabScenario
     public async Task Cut_ThatCouldNotBeListedAtTheStart_IsRefusedAfterTheRoll()
     {
         await DeployPolicyWithIndexAsync();
-        DeclarePolicy("keep", "6m");
+        DeclarePolicy("keep", "360s");
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
 
-        Assert.Matches("(?s)cluster/ was not applied.*90d → 6m", await RefusalAsync($"Deploy {Confirm}"));
+        Assert.Matches("(?s)cluster/ was not applied.*90d → 360s", await RefusalAsync($"Deploy {Confirm}"));
         Assert.Contains("90d", await Lab.SendAsync("GET", "/_ilm/policy/keep"));
         await Lab.MustAsync($"Deploy {Confirm}");
     }
@@ -190,9 +188,9 @@ public sealed class RetentionCutTests : LabScenario
         await DeployPolicyWithIndexAsync();
         await Lab.AgeCertificatesAsync(TimeSpan.FromDays(10));
         var tasks = await Lab.TasksAsync();
-        DeclarePolicy("keep", "6m");
+        DeclarePolicy("keep", "360s");
         Lab.Copy.Write("cluster/users.yml", "bob:\n  read: [orders]\n");
-        Lab.Commit("Keep six months, and replace Ada");
+        Lab.Commit("Keep six minutes, and replace Ada");
         var summary = Lab.PathOf(".nuke/temp/summary.md");
         var job = new RunHooks
         {
@@ -223,7 +221,7 @@ public sealed class RetentionCutTests : LabScenario
         await DeployPolicyWithIndexAsync();
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
-        DeclarePolicy("keep", "6m");
+        DeclarePolicy("keep", "360s");
         await RefusalAsync();
 
         foreach (var command in (string[])["Rollback", "StartSlots", "RenewDue"]) await Lab.MustAsync(command);
@@ -241,7 +239,7 @@ public sealed class RetentionCutTests : LabScenario
         Lab.SetInfraOption("logRetentionDays", "7");
         Assert.DoesNotContain("--confirm", (await Lab.MustAsync("Plan --since earlier.json")).Output);
 
-        DeclarePolicy("keep", "6m");
+        DeclarePolicy("keep", "360s");
 
         Assert.Contains($"Deploy will need {Confirm}", (await Lab.MustAsync("Plan --since earlier.json")).Output);
     }

@@ -128,8 +128,9 @@ public sealed class FileMistakeTests : LabScenario
         File.Delete(Lab.PathOf($"{Templates}/old.yml"));
         Lab.Copy.Write($"{Templates}/new.yml", "index_patterns: [\"carts-*\", \"shop-books\"]\n");
 
-        var plan = await Lab.MustAsync("Plan");
+        var plan = await Lab.RunAsync("Plan");
 
+        Assert.False(plan.Succeeded, plan.Output);
         Assert.Contains("does not apply to shop-books", plan.Output);
         Assert.DoesNotContain("does not apply to carts-*", plan.Output);
     }

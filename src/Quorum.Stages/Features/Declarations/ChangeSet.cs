@@ -146,6 +146,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         {
             yield return $"{change}";
             foreach (var difference in change.Details) yield return $"    {difference}";
+            foreach (var line in SnapshotFrequency.LinesFor(change.ChangesCluster ? change.Wanted : null)) yield return line;
             if (change.Note is not null) yield return $"    {change.Note}";
         }
 

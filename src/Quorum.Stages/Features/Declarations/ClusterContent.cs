@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Sharing;
+using Quorum.Features.Declarations.Fit;
 
 namespace Quorum.Features.Declarations;
 
@@ -74,6 +75,7 @@ internal sealed partial class ClusterContent
         await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
         if (content.AppliedRecords.Count > 0) await content.ReadDefinitionsAsync(client, cancellation);
         await content.ReadSynonymsAsync(client, [], readAllSets: false, cancellation);
+        if (content.Applied.Any(MayDeleteAStream)) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
         return content;
     }
 
@@ -95,7 +97,8 @@ internal sealed partial class ClusterContent
         var needsIndexSettings =
             declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.IsAppliedUnchanged(each)));
         var addsAPolicy = declared.Any(each => each.Id.Kind == Kind.Ilm && !content.Stored.ContainsKey(each.Id));
-        if (mayRemove || needsIndexSettings || addsAPolicy) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
+        if (mayRemove || needsIndexSettings || addsAPolicy || declared.Any(MayDeleteAStream))
+            content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
 
         var changedKinds = declared.Where(each => !content.IsAppliedUnchanged(each)).Select(each => each.Id.Kind).ToList();
         if (changedKinds.Contains(Kind.Slm)) await content.ReadRepositoriesAsync(client, cancellation);
@@ -132,6 +135,18 @@ internal sealed partial class ClusterContent
 
         return !others.Any(other => other.Matches(name) && other.Priority > template.Priority);
     }
+
+    /// <summary>Returns the data streams whose newest index has the lifecycle policy, whatever their template says today.</summary>
+    public IEnumerable<string> StreamsWrittenUnder(string policy) =>
+        from index in Indices
+        let name = BackingIndex().Match(index.Name)
+        where name is { Success: true, Index: 0 }
+        orderby name.Groups["generation"].Value
+        group index by name.Groups["stream"].Value into stream
+        where stream.Last()[Lifecycle.NameSetting] == policy
+        select stream.Key;
+
+    private static bool MayDeleteAStream(Definition each) => each.Id.Kind == Kind.Ilm && new Lifecycle(each).DeletesWithoutRollover;
 
     private static bool IsTemplate(Id id) => id.Kind == Kind.Template || id.Kind == Kind.Component;
 
@@ -209,6 +224,6 @@ internal sealed partial class ClusterContent
         HasBasicLicence = response?["license"]?["type"]?.ToString() is null or "basic";
     }
 
-    [GeneratedRegex(@"\.ds-(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]
+    [GeneratedRegex(@"\.ds-(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-(?<generation>\d{6})\z")]
     private static partial Regex BackingIndex();
 }

@@ -53,6 +53,7 @@ internal static class JsonTree
 
             var isDefault = next is null && IsDefault(path, old);
             var isFilledIn = next == "{}" && HasValuesBelow(path, before.Values);
+            if (isDefault && RemovedParentOf(path, before.Values, after.Values) is { } parent) yield return $"{parent}: removed";
             if (isDefault || isFilledIn) continue;
 
             var label = path.Length == 0 ? "" : $"{path}: ";
@@ -77,6 +78,16 @@ internal static class JsonTree
 
     private static bool IsDefault(string path, string? value) =>
         Defaults.Any(each => each.Value == value && path.EndsWith(each.PathSuffix, StringComparison.Ordinal));
+
+    /// <summary>An object that holds only defaults still has a meaning, as the action delete has. Its first value reports it.</summary>
+    private static string? RemovedParentOf(string path, Dictionary<string, string> before, Dictionary<string, string> after)
+    {
+        var parent = path[..Math.Max(path.LastIndexOf('.'), 0)];
+        if (parent == "" || after.ContainsKey(parent) || HasValuesBelow(parent, after)) return null;
+
+        var values = before.Where(value => value.Key.StartsWith($"{parent}.", StringComparison.Ordinal)).ToList();
+        return values[0].Key == path && values.TrueForAll(value => IsDefault(value.Key, value.Value)) ? parent : null;
+    }
 
     private static bool HasValuesBelow(string path, Dictionary<string, string> values) =>
         values.Keys.Any(inner => inner.StartsWith($"{path}.", StringComparison.Ordinal));

@@ -105,6 +105,9 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     {
         await RequireRemovalsConfirmedAsync(cluster, cancellation);
         if (DeclaresRetentions) await RequireCutsConfirmedAsync(cluster, cancellation);
+        if (await new ClusterDeclarations(context).RefusalOfRetentionsAsync(cluster, cancellation) is { } mistake)
+            throw new HeldBackException(mistake.Message, mistake.Remedy);
+
         await context.Journal.BeginDefinitionsAsync(DeclarationsHash, context.Desired.Definitions, cancellation);
     }
 
@@ -224,7 +227,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     private async Task<ForeignChangeReader> ReaderAsync(CancellationToken cancellation) =>
         new(context, await ReadAsync(cancellation), IsMainWorkflow, RerunCommand);
 
-    private async Task<DeploymentRecord> ReadAsync(CancellationToken cancellation)
+    public async Task<DeploymentRecord> ReadAsync(CancellationToken cancellation)
     {
         if (IsPreview && await context.IsLocalCloudDownAsync(cancellation)) return new(new(), new());
 

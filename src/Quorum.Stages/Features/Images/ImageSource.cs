@@ -26,6 +26,9 @@ internal sealed partial record ImageSource(
     /// <summary>The heap that the image's JVM options set, or 0 if they set none.</summary>
     internal int HeapMiB { get; private init; }
 
+    /// <summary>The retentions of data streams that the nodes would read from the image.</summary>
+    internal IReadOnlyList<EffectiveSetting> Retentions { get; private init; } = [];
+
     private HashSet<string> ConfigFiles { get; init; } = [];
 
     private bool IsConfigFileListComplete { get; init; }
@@ -87,6 +90,11 @@ internal sealed partial record ImageSource(
         {
             Attributes = attributes,
             HeapMiB = config.HeapMiB,
+            Retentions =
+            [
+                .. effectiveSettings.Where(setting => NodeRetentions.IsRetention(setting.Name) && setting.Value != ""),
+                .. dockerfile.Instructions.Where(step => step.Is("RUN")).SelectMany(step => NodeRetentions.InStep(step.Line, step.Text)),
+            ],
             ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
             IsConfigFileListComplete = isStock && !dockerfile.Instructions.Exists(MayAddExternalFiles),
         };

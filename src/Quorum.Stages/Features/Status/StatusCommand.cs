@@ -9,6 +9,8 @@ using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
 using Quorum.Features.Capacity;
+using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.Smoke;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Features.Snapshots.Unfinished;
@@ -119,12 +121,14 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         var responds = status.Health is HealthStatus.Green or HealthStatus.Yellow;
         var expiries = new ExpiryReader(cluster) { QueriesCluster = responds }.ReadAsync(cancellation);
         var indices = responds ? ReadMoveAndIlmProblemsAsync(cluster, cancellation) : Task.FromResult((status.Move, status.IlmProblems));
+        var retentions = responds ? ReadRetentionMistakesAsync(cluster, cancellation) : Task.FromResult<List<Problem>>([]);
         var onSpot = cluster.Spot.FindAsync(cancellation);
         var edits = ServiceEdit.FindAsync(cluster, cancellation);
 
         status = await LostParameterCheck.AddAsync(status, cluster.Context, cancellation);
         await AddAsync(expiries, found => status with { Endings = found.All, Errors = [.. status.Errors, .. found.ReadErrors] });
         await AddAsync(indices, found => status with { Move = found.Move, IlmProblems = found.IlmProblems });
+        await AddAsync(retentions, found => status with { IlmProblems = [.. status.IlmProblems, .. found] });
         await AddAsync(onSpot, found => status with { OnSpot = found.ConvertAll(slot => slot.Name) });
         await AddAsync(edits, found => status with { ServiceEdits = found });
         return status;
@@ -148,6 +152,12 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
         var indices = await client.IndexSettingsAsync(cancellation);
         return (UnfinishedMove.FindIn(indices), await new LifecycleWarnings(client, cancellation).ReadAsync(indices));
+    }
+
+    private static async Task<List<Problem>> ReadRetentionMistakesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+        return RetentionMistakes.InCluster(cluster.Context, await ClusterContent.ReadAppliedAsync(client, cancellation));
     }
 
     private async Task ShowClusterAsync(CommandRun run)

@@ -22,6 +22,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 
         if (results.Of<CapacityReport>() is { } capacity) github.SetOutput("room", capacity.IssueText);
         if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.IssueText);
+        if (results.Of<DriftReport>() is { } deployed) github.SetOutput("retentions", deployed.RetentionsText);
         if (results.Of<ExpiryList>() is { } expiries)
         {
             github.SetOutput("endings", expiries.IssueText);

@@ -247,8 +247,9 @@ internal sealed class RestoreSession
     }
 
     /// <summary>
-    /// Returns the persistent settings that a global state must not replace: those that decide where shards may go, and the one that says
-    /// why ILM is stopped. If the cluster has live data, they include the retentions of data streams, because nothing can pause those.
+    /// Returns the persistent settings that a global state must not replace: those that decide where shards may go, the cluster's
+    /// blocks, and the one that says why ILM is stopped. If the cluster has live data, they include the retentions of data streams, because
+    /// nothing can pause those.
     /// </summary>
     public async Task<Dictionary<string, string>> ReadKeptSettingsAsync()
     {
@@ -257,9 +258,12 @@ internal sealed class RestoreSession
 
         bool IsKept(string setting) =>
             RestoreRecord.IsAllocationSetting(setting)
+            || IsBlock(setting)
             || setting == LifecycleHold.FormerModeSetting
             || (!_request.IsWholeCluster && setting.StartsWith(RestoredRetentions.ClusterRetentionPrefix, StringComparison.Ordinal));
     }
+
+    public static bool IsBlock(string setting) => setting.StartsWith("cluster.blocks.", StringComparison.Ordinal);
 
     public async Task SaveAsync(RestoreRecord record)
     {

@@ -157,6 +157,10 @@ internal sealed class StateRestore(RestoreSession session)
     /// </summary>
     private async Task RestoreGlobalStateAsync(RestoreRecord record)
     {
+        // An interrupted restore may have left the snapshot's block. Only a request that does nothing else can lift it.
+        var blocks = (await session.ReadKeptSettingsAsync()).Keys.Where(RestoreSession.IsBlock).Except(record.Placement.Keys).ToList();
+        if (blocks.Count > 0) await session.Client.PutSettingsAsync(blocks.ToDictionary(name => name, string? (_) => null), Cancellation);
+
         await new LiveRetentions(session).RunStoppedAsync(
             record, () => session.Client.RestoreAsync(session.Repository, record.Snapshot, new([]) { GlobalState = true }, Cancellation));
         Progress.Report(new(RestoreRequest.GlobalState, "restored"));

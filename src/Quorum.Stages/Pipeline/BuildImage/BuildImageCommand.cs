@@ -4,6 +4,7 @@ using Quorum.Base.Clients.Git;
 using Quorum.Base.Clients.Internet;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Images.Content;
@@ -100,7 +101,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         }
         catch (StageException refusal) when (refusal is not HeldBackException && refusal.InnerException is null)
         {
-            throw new HeldBackException(refusal.Message, refusal.Remedy) { IsCheckoutIncomplete = true };
+            var mayConcernLogins = refusal is not RetentionMistakeException;
+            throw new HeldBackException(refusal.Message, refusal.Remedy) { IsCheckoutIncomplete = mayConcernLogins };
         }
     }
 

@@ -62,8 +62,11 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             [
                 .. PlanEffect.If(_earlier.Release != QuorumRelease.Current, $"be the first deployment with Quorum {QuorumRelease.Current}"),
             ],
-            Problems = AllGuards.Problems(
-                new(settings, before, currentPlan, stack, finalSettings) { MissingPinError = checkout.Image.MissingPinError }),
+            Problems = AllGuards.Problems(new(settings, before, currentPlan, stack, finalSettings)
+            {
+                MissingPinError = checkout.Image.MissingPinError,
+                ImageRetentions = checkout.Image.Source.Retentions,
+            }),
             Notes = [.. declared.Notes, .. checkout.RestartNote(restarts is [] ? null : _earlierManifest)],
             ComparisonNote = ComparisonNote(),
             Differences = DifferencesTo(currentPlan),

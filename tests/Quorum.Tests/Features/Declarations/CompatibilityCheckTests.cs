@@ -59,9 +59,8 @@ public sealed class CompatibilityCheckTests : IDisposable
     [Theory]
     [InlineData("watermarks-in-bytes", "refused: cluster/settings.json line .*250gb is reached on a volume of 100 GiB")]
     [InlineData("template-no-node", "refused: .*hot.json line 1: no node .*require.data=hot")]
-    [InlineData("ilm-harm", "warning: .*cheap.json line 1: the phase warm removes all replicas")]
-    [InlineData("ilm-harm", "warning: .*by-attribute.json line 1: in the phase warm, no node .*data=warm")]
-    [InlineData("ilm-harm", "warning: .*app.json line 1: .*neither a data stream nor index.lifecycle.rollover_alias")]
+    [InlineData("ilm-harm", "refused: .*by-attribute.json line 1: in the phase warm, no node .*data=warm")]
+    [InlineData("ilm-harm", "refused: .*app.json line 1: .*neither a data stream nor index.lifecycle.rollover_alias")]
     [InlineData("slm-in-use", @"\A\z")]
     [InlineData("builtin-retention", "refused: .*logs is built in → .*component-templates/logs@custom.json")]
     [InlineData("missing-word-list", "refused: .*the image lacks config/analysis/not-there.txt")]
@@ -164,10 +163,10 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("warm: {actions: {allocate: {require: {box: big}}}}", @"\A\z")]
     [InlineData("warm: {actions: {allocate: {require: {box: big}}, migrate: {enabled: false}}}", "phase warm, no node")]
     [InlineData("cold: {actions: {allocate: {exclude: {box: big}}}}", "in the phase cold, no node")]
-    [InlineData("cold: {actions: {allocate: {number_of_replicas: '0'}}}", "the phase cold removes all replicas")]
+    [InlineData("cold: {actions: {allocate: {number_of_replicas: '0'}}}", "warning: .*the phase cold removes all replicas")]
     [InlineData("warm: {actions: {allocate: {number_of_replicas: 5}}}", "only 3 of a shard's 6 copies")]
     [InlineData("warm: {actions: {allocate: {total_shards_per_node: 1}}}", "phase warm, .*3 of an index's 4 primary")]
-    [InlineData("warm: {actions: {shrink: {number_of_shards: 3}}}", "cannot shrink the 4 shards")]
+    [InlineData("warm: {actions: {shrink: {number_of_shards: 3}}}", "refused: .*cannot shrink the 4 shards")]
     [InlineData("warm: {actions: {shrink: {number_of_shards: 1}, allocate: {total_shards_per_node: 1}}}", @"\A\z")]
     [InlineData("delete: {actions: {wait_for_snapshot: {policy: gone}, delete: {}}}", "refused: .*policy gone, which")]
     [InlineData("delete: {actions: {wait_for_snapshot: {policy: quorum-nightly}, delete: {}}}", @"\A\z")]
@@ -184,7 +183,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}}", @"\A\z")]
     [InlineData(true, "priority: 5", "neither a data stream nor")]
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}, aliases: {a: {}}}", "would reject every rollover")]
-    [InlineData(false, "data_stream: {}", "has no rollover, so .* a single index, which can never be deleted")]
+    [InlineData(false, "data_stream: {}", "refused: .*has no rollover, so ILM would delete each whole data stream")]
     [InlineData(false, "priority: 5", @"\A\z")]
     public void Rollover_OfAPolicyThatAComponentSpecifies_IsComparedWithTheTemplate(bool hasRollover, string extraYaml, string expectedText)
     {
@@ -195,6 +194,31 @@ public sealed class CompatibilityCheckTests : IDisposable
             (Component, "template: {settings: {lifecycle.name: p}}"),
             (Template, $"index_patterns: a-*\ncomposed_of: [part]\n{extraYaml}")));
     }
+
+    [Theory]
+    [InlineData(Policy, "policy: {phases: {delete: {min_age: 6m, actions: {delete: {}}}}}", true)]
+    [InlineData(Policy, "policy: {phases: {delete: {min_age: 0m, actions: {delete: {}}}}}", false)]
+    [InlineData(Policy, "policy: {phases: {delete: {min_age: 6ms, actions: {delete: {}}}}}", false)]
+    [InlineData(Policy, "policy: {phases: {warm: {min_age: 6m, actions: {}}}}", false)]
+    [InlineData(Policy, "policy: {phases: {warm: {min_age: 6m, actions: {}}, delete: {actions: {delete: {}}}}}", true)]
+    [InlineData(Policy, "policy: {phases: {warm: {min_age: 6m, actions: {}}, delete: {min_age: 9d, actions: {delete: {}}}}}", false)]
+    [InlineData(Policy, "policy: {phases: {hot: {actions: {rollover: {max_age: 6m}}}, delete: {actions: {delete: {}}}}}", true)]
+    [InlineData(Component, "template: {lifecycle: {data_retention: 6m}}", true)]
+    [InlineData(Template, "index_patterns: a-*\ntemplate: {data_stream_options: {failure_store: {lifecycle: {data_retention: 6m}}}}", true)]
+    [InlineData(Component, "template: {settings: {refresh_interval: 6m}}", false)]
+    [InlineData("slm/a.yml", "name: a\nschedule: 0 0 3 * * ?\nrepository: quorum\nretention: {expire_after: 6m}", true)]
+    [InlineData("settings.yml", "data_streams.lifecycle.retention.max: 6m", true)]
+    [InlineData("settings.yml", "indices.lifecycle.poll_interval: 6m", false)]
+    public void Minutes_InAnAgeThatDeletes_AreRefused(string file, string text, bool isRefused) =>
+        Assert.Matches(isRefused ? "refused: .*6m is ambiguous.* 180d .* 360s " : @"\A\z", Plan((file, text)));
+
+    [Theory]
+    [InlineData("", "true", "refused: .*write index of the alias b")]
+    [InlineData("", "false", @"\A\z")]
+    [InlineData("data_stream: {}", "true", @"\A\z")]
+    public void WriteAlias_InATemplate_IsRefusedExceptForADataStream(string extraYaml, string flag, string expectedText) => Assert.Matches(
+        expectedText,
+        Plan((Template, $"index_patterns: a-*\ntemplate: {{aliases: {{a: {{}}, b: {{is_write_index: {flag}}}}}}}\n{extraYaml}")));
 
     [Theory]
     [InlineData("filter.f: {type: stop, stopwords_path: ./analysis/there.txt}", @"\A\z")]

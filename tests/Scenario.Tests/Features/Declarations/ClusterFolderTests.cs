@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Running;
 using Quorum.Features.Declarations.Deploying;
@@ -110,8 +111,8 @@ public sealed class ClusterFolderTests : LabScenario
 
         Assert.EndsWith("10 changes from cluster/", (await DeployAsync()).Summary);
         Assert.Equal(StageResult.Unchanged, (await DeployAsync()).Result);
-        await PutAsync("/shop-events-1/_doc/1", "{}");
-        Assert.Contains("\"number_of_shards\":\"2\"", await GetAsync("/shop-events-1/_settings"));
+        await Lab.SendAsync("PUT", "/_data_stream/shop-events-web");
+        Assert.Contains("\"number_of_shards\":\"2\"", await GetAsync("/shop-events-web/_settings"));
     }
 
     private async Task NodesRejectInvalidRequestsAsync()
@@ -159,7 +160,7 @@ public sealed class ClusterFolderTests : LabScenario
         await PutAsync("/_security/role/intern", """{"cluster":["monitor"]}""");
 
         var output = (await Lab.MustAsync(_page.Take("./build.sh Plan"))).Output.ReplaceLineEndings("\n");
-        Assert.Contains(_page.Text.Split("```text")[1].Split("```")[0], output);
+        Assert.Contains(_page.Text.Split("```text")[1].Split("```")[0], Regex.Replace(output, @"\d{4}\.\d\d\.\d\d", "2027.01.31"));
         Assert.Contains("Deploy would remove snapshot policy noon, apply changes from cluster/\n", output);
 
         var outcome = await DeployAsync();
@@ -209,7 +210,7 @@ public sealed class ClusterFolderTests : LabScenario
     private async Task DeletedFolderRemovesOnlyOursAsync()
     {
         Directory.Delete(Lab.PathOf("cluster"), recursive: true);
-        using (var http = await Lab.HttpAsync()) (await http.DeleteAsync("/shop-events-1")).EnsureSuccessStatusCode();
+        await Lab.SendAsync("DELETE", "/_data_stream/shop-events-web");
         await DeployAsync();
 
         foreach (var path in (string[])["/_ilm/policy/month", "/_ingest/pipeline/tidy", "/_security/role/watcher"])

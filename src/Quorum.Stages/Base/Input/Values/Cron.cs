@@ -9,6 +9,7 @@ namespace Quorum.Base.Input.Values;
 internal sealed partial class Cron(string text)
 {
     private const int Day = 3, Month = 4, Weekday = 5, Year = 6;
+    private const int SampledRuns = 170, LastSampledYear = 9000;
     private const double MaxIntervalMilliseconds = 99_999 * 86_400_000.0;
 
     private static readonly (string Name, int MaxStep)[] Fields =
@@ -38,12 +39,19 @@ internal sealed partial class Cron(string text)
     }
 
     /// <summary>The time between the first two runs of a year, or null if there are not two runs.</summary>
-    public TimeSpan? ShortestInterval
+    public TimeSpan? ShortestInterval => Intervals.Cast<TimeSpan?>().FirstOrDefault();
+
+    /// <summary>The times between the first runs of a year. There are enough of them to span a week of hourly runs.</summary>
+    public IEnumerable<TimeSpan> Intervals
     {
         get
         {
-            var first = Next(new(2029, 12, 31, 23, 59, 59, TimeSpan.Zero));
-            return first is null ? null : Next(first.Value) - first;
+            var run = Next(new(2029, 12, 31, 23, 59, 59, TimeSpan.Zero));
+            for (var count = 0; count < SampledRuns && run is { Year: < LastSampledYear } last && Next(last) is { } next; count++)
+            {
+                yield return next - last;
+                run = next;
+            }
         }
     }
 

@@ -1,9 +1,11 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
+using Quorum.Base.Cluster.Security;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Images;
+using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
@@ -25,7 +27,9 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     public IReadOnlyList<Change> AppliedBeforeTheRoll => Deployer.AppliedBeforeTheRoll;
 
-    private DeclarationsPlanner Planner => new(context.Settings, _declared, new(() => context.ImageSource.NodeImage));
+    private DeclarationsPlanner Planner => new(context.Settings, _declared, Image);
+
+    private Lazy<NodeImage> Image => new(() => context.ImageSource.NodeImage);
 
     private DeclarationsDeployer Deployer => field ??= new(context, _declared);
 
@@ -50,7 +54,9 @@ internal sealed class ClusterDeclarations(StageContext context)
     public DeclaredPlan ChangesSince(Dictionary<string, string>? earlierHashes, Dictionary<string, string>? earlierValues = null)
     {
         var changes = DeclarationsHistory.Changes(_declared, earlierHashes ?? [], earlierValues);
-        var warnings = Planner.WarningsWithoutCluster(isNewCluster: false);
+        var earlier = DeclarationsHistory.EarlierVersions(_declared, earlierHashes ?? [], earlierValues);
+        var planner = new DeclarationsPlanner(context.Settings, _declared, Image) { AssumedDeployed = earlier };
+        var warnings = planner.WarningsWithoutCluster(isNewCluster: false);
         return new([.. changes.Select(Words.OneLine)], [.. warnings], DiffersFrom(earlierHashes));
     }
 
@@ -106,6 +112,16 @@ internal sealed class ClusterDeclarations(StageContext context)
             // Do not block the roll on an Elasticsearch error, because the roll may repair the cluster. The files in cluster/ are checked
             // again after the roll.
         }
+    }
+
+    /// <summary>Returns why a retention must not be written. The folder that was deployed last passes, as after a restore.</summary>
+    public async Task<StageException?> RefusalOfRetentionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (_declared.Count == 0 || !await MayHaveChangedAsync(cancellation)) return null;
+
+        var reading = DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, _declared, cancellation);
+        var content = await StepFailedException.WrapFailureAsync($"{DeclarationsDeployer.Title} is not applied", reading);
+        return Planner.RefusalOfRetentions(content!);
     }
 
     /// <summary>Returns whether the folder may differ from what was last deployed, without contacting the cluster.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Deploying;
@@ -29,9 +30,11 @@ internal static class DeclarationsHistory
         {
             var existed = earlierHashes.ContainsKey(id);
             yield return existed ? $"update {id}" : $"create {id}";
+            var wanted = declared.First(definition => $"{definition.Id}" == id);
+            foreach (var line in SnapshotFrequency.LinesFor(wanted)) yield return line;
             if (!existed || earlierValues is null) continue;
 
-            var after = FlatDefinition.Of(declared.First(definition => $"{definition.Id}" == id));
+            var after = FlatDefinition.Of(wanted);
             var before = after with { Values = FillMaskedValues(ValuesByPath(id, earlierValues), after) };
             foreach (var difference in JsonTree.Differences(before, after)) yield return $"    {difference}";
         }
@@ -52,6 +55,32 @@ internal static class DeclarationsHistory
             let before = FillMaskedValues(ValuesByPath($"{definition.Id}", earlierValues), after)
             from cut in Retention.DescribeReductions(definition.Id, before.Count == 0 ? null : before, after.Values)
             select cut;
+    }
+
+    /// <summary>Rebuilds the declared definitions as an earlier plan had them, well enough to compare their retentions.</summary>
+    public static List<Definition> EarlierVersions(
+        IReadOnlyList<Definition> declared, Dictionary<string, string> earlierHashes, Dictionary<string, string>? earlierValues) =>
+    [
+        .. from wanted in declared
+           let hash = earlierHashes.GetValueOrDefault($"{wanted.Id}")
+           where hash is not null
+           let values = ValuesByPath($"{wanted.Id}", earlierValues ?? [])
+           select hash == wanted.Hash || values.Count == 0 ? wanted : wanted with { Body = TreeOf(values) },
+    ];
+
+    /// <summary>Reverses <see cref="JsonTree.Flatten"/>. Numbers come back as strings, and a name with dots as nested objects.</summary>
+    private static JsonNode TreeOf(Dictionary<string, string> values)
+    {
+        if (values.TryGetValue("", out var text))
+            return text == "{}" ? new JsonObject()
+                : text.Contains(", ", StringComparison.Ordinal) ? new JsonArray([.. text.Split(", ").Select(item => (JsonNode)item)])
+                : JsonValue.Create(text);
+
+        return new JsonObject(
+            from value in values
+            let names = value.Key.Split('.', 2)
+            group (names.ElementAtOrDefault(1) ?? "", value.Value) by names[0] into child
+            select KeyValuePair.Create(child.Key, (JsonNode?)TreeOf(child.ToDictionary())));
     }
 
     /// <summary>

@@ -16,6 +16,9 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
 {
     private const string NoClusterReason = "there is no cluster to compare with, so every definition in cluster/ is listed";
 
+    /// <summary>The definitions that count as deployed if the cluster cannot be read. If null, all do until they are written.</summary>
+    public IReadOnlyList<Definition>? AssumedDeployed { get; init; }
+
     /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
     /// <param name="probesLogins">Whether to test the passwords. A broken one adds a change, but no warning or refusal.</param>
     /// <exception cref="StageException">A file is refused.</exception>
@@ -61,6 +64,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         return Warnings(new ClusterContent { WasRead = isNewCluster, HasBasicLicence = !asksForTrial, NodeSettings = nodeSettings });
     }
 
+    /// <summary>Checks the retentions again just before they are written, because the cluster may have been unreachable earlier.</summary>
+    public StageException? RefusalOfRetentions(ClusterContent content) =>
+        FindRetentionMistakes(content)[true].ToList() is [_, ..] refusals ? ClusterFolder.ValidationError(refusals) : null;
+
     private async Task<(ClusterContent? Content, string? ReadError)> TryReadAsync(
         ProvisionedCluster cluster, CancellationToken cancellation)
     {
@@ -84,7 +91,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     {
         if (declared.Count == 0) return DeclaredPlan.Empty;
 
-        var steps = declared.Select(definition => $"apply {definition.Id.DisplayName}");
+        var steps = declared.SelectMany(each => SnapshotFrequency.LinesFor(each).Prepend($"apply {each.Id.DisplayName}"));
         return new([.. steps], [.. WarningsWithoutCluster(isNewCluster)], HasChanges: true) { SkippedChecks = [$"not compared: {why}"] };
     }
 
@@ -100,7 +107,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         }
         catch (StageException refused)
         {
-            throw ClusterFolder.ValidationError([refused.Message, .. FindIncompatibilities(content)[true]]);
+            throw ClusterFolder.ValidationError(
+                [refused.Message, .. FindIncompatibilities(content)[true], .. FindRetentionMistakes(content)[true]]);
         }
     }
 
@@ -108,22 +116,33 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     {
         var validator = new DefinitionValidator(content, declared);
         var problems = FindIncompatibilities(content);
+        var mistakes = FindRetentionMistakes(content);
 
         List<string> refusals = [.. validator.Refusals, .. problems[true]];
-        if (refusals.Count > 0) throw ClusterFolder.ValidationError(refusals);
+        if (refusals.Count > 0) throw ClusterFolder.ValidationError([.. refusals, .. mistakes[true]]);
+        if (mistakes[true].Any()) throw new RetentionMistakeException(ClusterFolder.ValidationError(mistakes[true]));
 
-        List<string> warnings = [.. ClusterFolder.Warnings(settings), .. validator.Warnings, .. problems[false]];
+        List<string> warnings = [.. ClusterFolder.Warnings(settings), .. validator.Warnings, .. problems[false], .. mistakes[false]];
         return warnings.Select(warning => Problem.Warning(warning));
     }
 
     /// <returns>A lookup in which the key true has the errors and the key false has the warnings.</returns>
-    private ILookup<bool, string> FindIncompatibilities(ClusterContent content)
+    private ILookup<bool, string> FindIncompatibilities(ClusterContent content) =>
+        CheckOf(content).FindIncompatibilities().ToLookup(problem => problem.IsRefused, problem => $"{problem}");
+
+    /// <inheritdoc cref="FindIncompatibilities"/>
+    private ILookup<bool, string> FindRetentionMistakes(ClusterContent content)
     {
-        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-        var planned = new PlannedCluster(settings.Infra.Slots, version, image);
-        return new CompatibilityCheck(planned, content, declared).FindIncompatibilities()
-            .ToLookup(problem => problem.IsRefused, problem => $"{problem}");
+        var stored =
+            from wanted in declared
+            where content.Stored.ContainsKey(wanted.Id)
+            select wanted with { Body = content.Stored[wanted.Id].Body };
+        return CheckOf(content).FindRetentionMistakes(content.WasRead ? [.. stored] : AssumedDeployed ?? declared)
+            .ToLookup(mistake => mistake.IsRefused, mistake => $"{mistake}");
     }
+
+    private CompatibilityCheck CheckOf(ClusterContent content) =>
+        new(new(settings.Infra.Slots, ElasticsearchVersion.Parse(settings.ElasticsearchVersion), image), content, declared);
 
     /// <summary>
     /// Decides whether Elasticsearch's errors about files in <c>cluster/</c> fail the plan. Returns them as warnings if the deployment may

@@ -17,11 +17,17 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
 
     private bool CouldProbeLogins { get; init; } = true;
 
+    /// <summary>The deployed retentions that do not do what their files say, or null if the cluster could not be read.</summary>
+    private IReadOnlyList<string>? Retentions { get; init; }
+
+    /// <summary>Like <see cref="IssueText"/>, for the issue about retentions.</summary>
+    public string RetentionsText => Retentions is [] ? "none" : string.Join('\n', Retentions ?? []);
+
     public IEnumerable<KeyValuePair<string, string>> Facts
     {
         get
         {
-            foreach (var warning in Changes.Concat(ReadErrors)) yield return new(StageOutcome.Warning, warning);
+            foreach (var warning in Changes.Concat(Retentions ?? []).Concat(ReadErrors)) yield return new(StageOutcome.Warning, warning);
             if (!CouldProbeLogins)
                 yield return new(
                     "not compared",
@@ -77,7 +83,8 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
             var content = await ClusterContent.ReadAppliedAsync(client, cancellation);
             var applied = content.Applied;
             var couldProbeLogins = await LoginProbe.ProbeAsync(cluster, content, applied, cancellation);
-            return new([.. Drift.ChangesSinceDeploy(content, applied)]) { CouldProbeLogins = couldProbeLogins };
+            var retentions = RetentionMistakes.InCluster(cluster.Context, content).ConvertAll(each => $"{each} → {each.Remedy}");
+            return new([.. Drift.ChangesSinceDeploy(content, applied)]) { CouldProbeLogins = couldProbeLogins, Retentions = retentions };
         }
         catch (Exception failure) when (failure.IsClusterFailure)
         {

@@ -35,33 +35,62 @@ internal sealed class CompatibilityCheck
 
     private Version Version => new(_cluster.Version.Major, _cluster.Version.Minor);
 
+    private IEnumerable<Definition> DeclaredTemplates => Declared(Kind.Component).Concat(Declared(Kind.Template));
+
     /// <summary>Returns only the problems that editing a file can fix. Quorum does not reject manually created definitions.</summary>
     public IEnumerable<Incompatibility> FindIncompatibilities()
     {
-        var templates = _definitionsById.Values.Where(definition => definition.Id.Kind == Kind.Template);
-        var indices = templates.Select(template => NewIndex.Of(template, _definitionsById)).ToList();
+        var indices = NewIndices();
 
         // An unused component template is checked as if it were the only component of an index template.
         var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
         var componentIndices = unused.Select(component => NewIndex.Of(component, _definitionsById)).Where(IsUnusableInDataStream);
-        var declaredTemplates = Declared(Kind.Component).Concat(Declared(Kind.Template));
         var priorities = new TemplatePriority(_content, Version);
 
-        IEnumerable<Incompatibility?> found =
+        return InFiles(
         [
             .. Declared(Kind.Setting).Select(setting => CheckWatermark(setting) ?? CheckShardLimit(setting)),
-            .. Declared(Kind.Ilm).SelectMany(policy => CheckPolicy(policy, indices)),
+            .. Declared(Kind.Ilm).Select(policy => new Lifecycle(policy).CheckReplicas()),
             .. Declared(Kind.Ilm).SelectMany(CheckAwaitedPolicies),
             .. _declared.Select(CheckBuiltInName),
             .. Declared(Kind.Template).Select(priorities.Check),
-            .. priorities.FindHiddenByHand([.. Declared(Kind.Template)]),
-            .. declaredTemplates.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
-            .. declaredTemplates.SelectMany(CheckSynonymSets),
+            .. DeclaredTemplates.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
+            .. DeclaredTemplates.SelectMany(CheckSynonymSets),
             .. indices.Concat(componentIndices).Select(CheckPlacement),
-            .. indices.Select(CheckRollover),
-        ];
-        return found.OfType<Incompatibility>().Where(problem => problem.Source.Location.Length > 0).DistinctBy(problem => $"{problem}");
+        ]);
     }
+
+    /// <summary>Finds the retentions that do not do what their files say, and refuses those that are new.</summary>
+    /// <param name="deployed">The declared definitions as they are deployed. A mistake that they share blocks no deployment.</param>
+    public IEnumerable<Incompatibility> FindRetentionMistakes(IReadOnlyList<Definition> deployed)
+    {
+        var known = new CompatibilityCheck(_cluster, _content, deployed).FindRetentionMistakes().Select(KeyOf).ToHashSet();
+        return FindRetentionMistakes().Select(mistake => known.Contains(KeyOf(mistake)) ? mistake : mistake with { IsRefused = true });
+
+        static (Id, string) KeyOf(Incompatibility mistake) => (mistake.Source.Id, mistake.What);
+    }
+
+    /// <summary>Finds the retentions that do not do what their files say, whether or not they are deployed.</summary>
+    public IEnumerable<Incompatibility> FindRetentionMistakes()
+    {
+        // A template whose file was deleted is about to be removed.
+        var indices = NewIndices().FindAll(index =>
+            index.Template.Location.Length > 0 || _content.AppliedRecords.GetValueOrDefault(index.Template.Id)?.IsCreatedByQuorum != true);
+        return InFiles(
+        [
+            .. indices.Select(CheckRollover),
+            .. Declared(Kind.Ilm).SelectMany(policy => CheckPolicy(policy, indices)),
+            .. _declared.SelectMany(AmbiguousAges.FindIn),
+            .. DeclaredTemplates.SelectMany(Lifecycle.FindWriteAliases),
+            .. new TemplatePriority(_content, Version).FindHiddenByHand([.. Declared(Kind.Template)]),
+        ]);
+    }
+
+    private static IEnumerable<Incompatibility> InFiles(IEnumerable<Incompatibility?> found) =>
+        found.OfType<Incompatibility>().Where(problem => problem.Source.Location.Length > 0).DistinctBy(problem => $"{problem}");
+
+    private List<NewIndex> NewIndices() =>
+        [.. _definitionsById.Values.Where(each => each.Id.Kind == Kind.Template).Select(each => NewIndex.Of(each, _definitionsById))];
 
     private IEnumerable<Definition> Declared(Kind kind) => _declared.Where(definition => definition.Id.Kind == kind);
 
@@ -102,7 +131,8 @@ internal sealed class CompatibilityCheck
     private IEnumerable<Incompatibility?> CheckPolicy(Definition policy, List<NewIndex> indices)
     {
         var lifecycle = new Lifecycle(policy);
-        yield return lifecycle.CheckReplicas();
+        yield return lifecycle.CheckDeletePhase();
+        foreach (var stream in _content.StreamsWrittenUnder(policy.Id.Name)) yield return lifecycle.CheckStream(stream);
 
         // Skip a template if its shards cannot be allocated even before the first lifecycle phase. CheckPlacement reports that problem.
         var managedIndices = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
@@ -174,13 +204,13 @@ internal sealed class CompatibilityCheck
 
     private Incompatibility? CheckRollover(NewIndex index)
     {
-        var name = index[Lifecycle.NameSetting]?.Value;
-        var policy = name is null ? null : _definitionsById.GetValueOrDefault(new(Kind.Ilm, name));
+        var setting = index[Lifecycle.NameSetting];
+        var policy = setting is null ? null : _definitionsById.GetValueOrDefault(new(Kind.Ilm, setting.Value));
         if (policy is null) return null;
 
         var problem = new Lifecycle(policy).CheckRollover(index);
         return problem is { Source.Location.Length: 0 }
-            ? problem with { Source = policy, What = UndeclaredTemplateMessage(problem) }
+            ? problem with { Source = policy.Location.Length > 0 ? policy : setting!.Source, What = UndeclaredTemplateMessage(problem) }
             : problem;
     }
 

@@ -1,14 +1,16 @@
 using System.Text.Json.Nodes;
+using Quorum.Base.Running;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Fit;
 
-/// <summary>Checks that an index can pass through every phase of its lifecycle policy. All problems found here are warnings.</summary>
+/// <summary>Checks that an index can pass through every phase of its lifecycle policy, and that no data stream is lost.</summary>
 internal sealed class Lifecycle(Definition policy)
 {
     public const string NameSetting = "index.lifecycle.name";
 
     private const string AliasSetting = "index.lifecycle.rollover_alias";
+    private const string AddRollover = "add \"rollover\": { \"max_age\": \"1d\" } to the actions of the policy's hot phase";
 
     /// <summary>The phases in their order, each with the tiers to which it moves an index.</summary>
     private static readonly (string Name, string? Tiers)[] Phases =
@@ -18,6 +20,9 @@ internal sealed class Lifecycle(Definition policy)
         ("cold", "data_cold,data_warm,data_hot"),
         ("frozen", "data_frozen"),
     ];
+
+    /// <summary>Such a policy suits dated indices. In a data stream, ILM deletes the only index together with the stream.</summary>
+    public bool DeletesWithoutRollover => Deletes && !RollsOver;
 
     private bool RollsOver => Actions("hot")?["rollover"] is not null;
 
@@ -61,11 +66,25 @@ internal sealed class Lifecycle(Definition policy)
         return new(policy, problem, "keep at least one replica");
     }
 
+    public Incompatibility? CheckDeletePhase() => Actions("delete") is null || Deletes
+        ? null
+        : new(policy, "the delete phase has no delete action, so it deletes nothing", "add \"delete\": {} to the phase's actions");
+
+    /// <summary>Checks a data stream whose write index has this policy. An index never returns to a hot phase that it has passed.</summary>
+    public Incompatibility? CheckStream(string stream) => DeletesWithoutRollover
+        ? new(
+            policy,
+            WholeStreamIsDeleted($"the whole data stream {stream}"),
+            $"{AddRollover}, and deploy it. Then start a new index: {Superuser.Curl("POST", $"/{stream}/_rollover")}",
+            IsRefused: true)
+        : null;
+
     /// <summary>Checks that the policy's rollover is compatible with an index template that uses the policy.</summary>
     public Incompatibility? CheckRollover(NewIndex index)
     {
-        if (index.IsInDataStream) return Deletes && !RollsOver ? MissingRolloverProblem(index) : null;
-        if (!RollsOver) return null;
+        if (index.IsInDataStream && DeletesWithoutRollover)
+            return new(index.Template, WholeStreamIsDeleted("each whole data stream of this template"), $"{AddRollover}", IsRefused: true);
+        if (index.IsInDataStream || !RollsOver) return null;
 
         var alias = index[AliasSetting];
         if (alias is null)
@@ -87,13 +106,20 @@ internal sealed class Lifecycle(Definition policy)
             "delete the alias from the template, and add it only to the first index");
     }
 
+    /// <summary>An alias has only one write index. A data stream's alias is exempt, because it points to streams.</summary>
+    public static IEnumerable<Incompatibility> FindWriteAliases(Definition template) =>
+        from alias in template.Body["template"]?["aliases"] as JsonObject ?? []
+        where template.Body["data_stream"] is null && $"{(alias.Value as JsonObject)?["is_write_index"]}" == "true"
+        select new Incompatibility(
+            template,
+            $"every new index would be the write index of the alias {alias.Key}, so Elasticsearch would reject the second index",
+            "delete is_write_index from the template, and set it only on the first index");
+
     private static bool SetsAlias(Definition template, string alias) =>
         template.Body["template"]?["aliases"] is JsonObject aliases && aliases.ContainsKey(alias);
 
-    private Incompatibility MissingRolloverProblem(NewIndex index) => new(
-        index.Template,
-        $"{policy.Id} has no rollover, so a data stream from this template keeps a single index, which can never be deleted",
-        "add a rollover to the policy's hot phase");
+    private string WholeStreamIsDeleted(string streams) =>
+        $"{policy.Id} deletes but has no rollover, so ILM would delete {streams}, with its newest documents";
 
     private Incompatibility? CheckShrink(NewIndex index, JsonObject? shrink, string phase)
     {

@@ -24,14 +24,17 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
             $"this template does not apply to {pattern}, because {other.Id.DisplayName} has a higher priority",
             $"set a priority above {other.Priority}, and copy from the other template what these indices need; or delete the pattern");
 
-    /// <summary>These are only warnings, because a template that somebody adds in an incident must not block every deployment.</summary>
+    /// <summary>Refuses only a new or changed file, because a template from an incident must not block every deployment.</summary>
     /// <param name="declared">The templates that have a file.</param>
     public IEnumerable<Incompatibility> FindHiddenByHand(IReadOnlyList<Definition> declared)
     {
         // A template that Quorum has applied either has a file, or is about to be removed.
         var madeByHand = content.Stored.Values.ExceptBy(declared.Select(each => each.Id), each => each.Id)
             .Where(each => !content.AppliedRecords.ContainsKey(each.Id));
-        return FindHidden(declared, [.. madeByHand]);
+        return
+            from hidden in FindHidden(declared, [.. madeByHand])
+            let applied = content.AppliedRecords.GetValueOrDefault(hidden.Source.Id)
+            select hidden with { IsRefused = applied?.DeclaredHash != hidden.Source.Hash };
     }
 
     private IEnumerable<Definition> BuiltInTemplates()

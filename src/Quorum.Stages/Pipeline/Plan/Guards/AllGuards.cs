@@ -25,6 +25,10 @@ internal static class AllGuards
                 ? earlier.WithProfileOverrideHint(step)
                 : null,
         },
+        Guard.Of("node-retention", Build | Rolling, NodeRetentionGuard.ReadAsync, NodeRetentionGuard.Evaluate) with
+        {
+            CheckOffline = earlier => earlier.CheckNodeRetentions(),
+        },
         Guard.Of("base-image", Build, ImageGuards.ReadImageAsync, ImageGuards.CheckPinned) with
         {
             CheckOffline = earlier => earlier.CheckPins(),

@@ -1,10 +1,12 @@
 using Quorum.Base.Clients.Aws;
+using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Stack;
 using Quorum.Base.Stack.Balancer;
 using Quorum.Base.Stack.Engines;
 using Quorum.Base.Stack.Graph;
+using Quorum.Features.Images.Config;
 using Quorum.Features.Status;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
@@ -23,6 +25,8 @@ internal sealed class PlannedChange(
 {
     public StageException? MissingPinError { get; init; }
 
+    public IReadOnlyList<EffectiveSetting> ImageRetentions { get; init; } = [];
+
     public QuorumSettings Settings => settings;
 
     public VersionStep VersionStep => new(settings, before.RunningVersions);
@@ -37,6 +41,10 @@ internal sealed class PlannedChange(
         MissingPinError is not null && (currentPlan.Unpinned == before.Plan.Unpinned || currentPlan.Tag == before.Plan.Tag)
             ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPinError}")
             : Problem.Of(MissingPinError);
+
+    public Problem? CheckNodeRetentions() => before.Plan.Manifest is { } earlier
+        ? NodeRetentionGuard.CheckSince(Manifest.FromStored(earlier), Manifest.FromStored(currentPlan.Manifest!), ImageRetentions)
+        : null;
 
     public Problem? CheckSameStack() => Combine(
         Problem.Of(before.Identity.RefusalOfOtherCluster(before.Owner)),

@@ -149,6 +149,17 @@ public sealed class RestoredStateTests : LifecycleScenario
             "PUT", "/_cluster/settings", $$$"""{"persistent":{"data_streams.lifecycle.retention.default":"{{{retention}}}"}}""");
     }
 
+    [Fact]
+    public async Task ReadOnlyBlock_OfTheSnapshot_IsNotRestored()
+    {
+        await SnapshotUnderABlockAsync();
+
+        await Lab.MustAsync($"{Restore} --restore-snapshot blocked");
+
+        Assert.DoesNotContain("read_only", await Lab.SendAsync("GET", "/_cluster/settings"));
+        await Ilm.WriteAsync("after-the-block", 1);
+    }
+
     [Theory]
     [InlineData("discovery.zen.publish_timeout")]
     [InlineData("archived.discovery.zen.publish_timeout")]
@@ -182,16 +193,16 @@ public sealed class RestoredStateTests : LifecycleScenario
     [Fact]
     public async Task DeclaredRetention_ShorterThanBeforeTheRestore_IsSkippedUntilADeploymentConfirmsIt()
     {
-        await SnapshotLongRetentionAsync(today: "90d", declared: "6m");
+        await SnapshotLongRetentionAsync(today: "90d", declared: "360s");
 
         var run = await Lab.RunAsync($"{Restore} --confirm {Lab.ClusterName}");
 
         Assert.False(run.Succeeded, run.Output);
-        Assert.Matches("(?s)cluster/ was not applied.*6m", run.Output);
+        Assert.Matches("(?s)cluster/ was not applied.*360s", run.Output);
         Assert.Contains("365d", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
         Assert.Equal("RUNNING", await Ilm.ModeAsync());
         await Lab.RunPrintedAsync(run, "Deploy --confirm");
-        Assert.Contains("6m", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
+        Assert.Contains("360s", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
     }
 
     [Fact]
@@ -218,6 +229,13 @@ public sealed class RestoredStateTests : LifecycleScenario
     }
 
     /// <summary>Creates an index and a policy of the same name. The snapshot has 7 days as the retention, and the cluster has 90.</summary>
+    private async Task SnapshotUnderABlockAsync()
+    {
+        await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.blocks.read_only":true}}""");
+        await Lab.SendAsync("PUT", "/_snapshot/quorum/blocked?wait_for_completion=true", """{"include_global_state":true}""");
+        await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.blocks.read_only":null}}""");
+    }
+
     private async Task RaiseRetentionAfterASnapshotAsync(string name, int ageDays = 30)
     {
         await Ilm.PollOftenAsync();
