@@ -45,7 +45,9 @@ internal sealed class DeprecationWatch : IObserver<DiagnosticListener>, IObserve
         if (!response.RequestMessage.Options.TryGetValue(RunCommandState.Call, out var call)) return;
         if (!response.Headers.NonValidated.TryGetValues("Warning", out var warnings)) return;
 
-        foreach (var warning in warnings) _warnings[$"{call.Name}: {warning}"] = true;
+        // No API shows that a password has changed, so a restore of the users has to search the security index itself.
+        var isAccepted = (string warning) => call.Name == "POST /.security/_search" && warning.Contains("accesses system indices");
+        foreach (var warning in warnings.Where(warning => !isAccepted(warning))) _warnings[$"{call.Name}: {warning}"] = true;
     }
 
     public void OnError(Exception error)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
@@ -18,7 +19,7 @@ internal sealed partial class Rest
     private long _lastScroll;
 
     private sealed record Found(
-        Queue<(IndexState Index, Document Document)> Hits, int Total, int PageSize, object Shards)
+        Queue<(IndexState? Index, Document Document)> Hits, int Total, int PageSize, object Shards)
     {
         public TimeSpan Until { get; set; }
 
@@ -41,7 +42,8 @@ internal sealed partial class Rest
         var json = call.Json(
             "query", "size", "from", "track_total_hits", "sort", "version", "seq_no_primary_term", "_source");
         if (json["sort"]?.ToJsonString() is { } sort and not "[\"_doc\"]") throw RestError.NotModelled(call, $"sort {sort}");
-        var found = Find(call, json) with { Asked = json, WithVectors = ShowsVectors(call, json["_source"]) };
+        var found = IsSecuritySearch(call) ? FindInSecurityIndex(call, json) : Find(call, json);
+        found = found with { Asked = json, WithVectors = ShowsVectors(call, json["_source"]) };
         if (call.Query("scroll") is { } keep) return OpenScroll(found with { Owner = ScrollOwner(call) }, RestCall.Time("scroll", keep));
         for (var skip = Number(call, json, "from", 0); skip > 0 && found.Hits.Count > 0; skip--) found.Hits.Dequeue();
         return Page(found, null);
@@ -77,7 +79,7 @@ internal sealed partial class Rest
         if (failed > 0 && failed == groups.Length) throw new RestError(503, "search_phase_execution_exception", "all shards failed");
         if (failed > 0 && !call.Flag("allow_partial_search_results", true))
             throw new RestError(503, "search_phase_execution_exception", "Search rejected due to missing shards");
-        var hits = new Queue<(IndexState, Document)>();
+        var hits = new Queue<(IndexState?, Document)>();
         foreach (var (group, copy) in groups.Zip(copies))
         {
             if (copy is null) continue;
@@ -86,6 +88,27 @@ internal sealed partial class Rest
         }
         var shards = new { total = groups.Length, successful = groups.Length - failed, skipped = 0, failed };
         return new Found(hits, hits.Count, Number(call, json, "size", DefaultHits), shards);
+    }
+
+    private static bool IsSecuritySearch(RestCall call) => call is { Caller: not null, Path: "/.security/_search" };
+
+    /// <summary>Lists the ids and sequence numbers of the security index, whose documents are kept in the cluster state.</summary>
+    private static Found FindInSecurityIndex(RestCall call, JsonObject json)
+    {
+        if (json["query"] is not null || call.Query("q") is not null || $"{json["_source"]}" != "false")
+            throw RestError.NotModelled(call, "a query or the sources of the index .security");
+
+        var state = View(call.Node);
+        if (SecurityDocuments.AreUnavailable(state)) throw new RestError(503, "search_phase_execution_exception", "all shards failed");
+
+        var hits = new Queue<(IndexState?, Document)>();
+        foreach (var document in SecurityVersions.Documents(state))
+        {
+            var isBuiltIn = ReservedUsers.Select(SecurityDocuments.UserId).Contains(document.Id);
+            hits.Enqueue((null, isBuiltIn ? document with { Id = $"reserved-{document.Id}" } : document));
+        }
+
+        return new(hits, hits.Count, Number(call, json, "size", DefaultHits), new { total = 1, successful = 1, skipped = 0, failed = 0 });
     }
 
     private static TimeSpan Interval(IndexState index) =>
@@ -151,13 +174,15 @@ internal sealed partial class Rest
         return RestReply.Of(new { succeeded = true, num_freed = freed }, freed > 0 ? 200 : 404);
     }
 
-    private static object Hit(Found found, IndexState index, Document document)
+    private static object Hit(Found found, IndexState? index, Document document)
     {
         var withNumbers = $"{found.Asked["seq_no_primary_term"]}" == "true";
-        var source = Mappings.VisibleSource(Mappings.Parse(index.Outline.Mappings), document.Source, found.WithVectors);
+        var source = index is null
+            ? null
+            : Mappings.VisibleSource(Mappings.Parse(index.Outline.Mappings), document.Source, found.WithVectors);
         return new
         {
-            _index = index.Name,
+            _index = index?.Name ?? SecurityDocuments.Index,
             _id = document.Id,
             _version = $"{found.Asked["version"]}" == "true" ? document.Version : (long?)null,
             _seq_no = withNumbers ? document.SequenceNumber : (long?)null,

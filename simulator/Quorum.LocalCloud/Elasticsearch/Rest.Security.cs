@@ -197,7 +197,7 @@ internal sealed partial class Rest
     private void RefuseMissingSecurityIndex(RestCall call)
     {
         var named = call["index"]?.Split(',').FirstOrDefault(name => name is SecurityDocuments.Index or ".security");
-        if (call.Caller is null || named is null) return;
+        if (call.Caller is null || named is null || IsSecuritySearch(call)) return;
 
         if (world.Do(() => call.Node.Cluster?.Index(named)) is null)
             throw RestError.NotModelled(call, $"the index {named}: users and roles are kept in the cluster's state");

@@ -31,6 +31,7 @@ internal sealed partial class ClusterModel
         var outcome = Update(viaNode, state =>
         {
             Replace(state.Security, saved.Security);
+            if (saved.Security is not null) SecurityVersions.BeginTerm(state);
             Replace(state.Persistent, saved.Global?.Persistent);
             Replace(state.Definitions, saved.Global?.Definitions);
             Replace(state.SlmPolicies, saved.Global?.SlmPolicies);
@@ -198,6 +199,7 @@ internal sealed partial class ClusterModel
     /// <param name="document">The definition of the user or role, or null to delete it.</param>
     public UpdateOutcome PutSecurity(ElasticsearchNode viaNode, string id, string? document) => Update(viaNode, state =>
     {
+        SecurityVersions.Count(state, id, document);
         if (document is null) state.Security.Remove(id);
         else state.Security[id] = document;
     });

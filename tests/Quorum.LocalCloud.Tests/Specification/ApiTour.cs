@@ -108,6 +108,10 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CreateKibanaTokenAsync("first", default));
         await Call(() => Client.KibanaTokensAsync(default));
         await Call(() => Client.DeleteKibanaTokenAsync("first", default));
+        await cluster.MustSendAsync("PUT", "/_security/service/elastic/kibana/credential/token/second");
+        await Call(() => Client.SecurityVersionsAsync(default));
+        await Call(() => Client.DeleteServiceTokenAsync("elastic/kibana/second", default));
+        await Call(() => Client.PutTransientSettingAsync("cluster.metadata.note", null, default));
         await Call(() => Client.OwnPrivilegesAsync(default));
         await Call(() => Client.CertificatesAsync(default));
 

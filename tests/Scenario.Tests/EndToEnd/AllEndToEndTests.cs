@@ -59,6 +59,7 @@ internal static class AllEndToEndTests
             EndToEndTest.Of<OwnPasswordTests>("own-password", "a password that a person has changed stays changed",
                 scenario => scenario.Password_ThatAPersonChanged_OutlivesDeploysAndARestore(isDeclared: true)),
             RestoredUserTests.EndToEndCase,
+            RevertedAccessTests.EndToEndCase,
             .. ShipperEndToEnd.All,
         ]),
         .. OnCluster(ShapeWithNodes(3).With(RecoveryRateEndToEnd.Hardware), [RecoveryRateEndToEnd.EndToEndCase]),

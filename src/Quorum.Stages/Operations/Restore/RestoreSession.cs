@@ -25,6 +25,7 @@ internal sealed class RestoreSession
 
     private bool _mustCloseSource;
     private SnapshotCatalogue? _catalogue;
+    private SecurityNote? _securityNote;
 
     /// <summary>The records of all unfinished restores, as stored in SSM.</summary>
     private RestoreRecord? _storedRecords;
@@ -214,11 +215,28 @@ internal sealed class RestoreSession
         // Another restore may have revived users, and ended before it could disable them.
         var users = await new RestoredUsers(this).ReadEnabledAsync();
         var earlier = FindUnfinished(_storedRecords, other => other is { HasState: false, EnabledUsers: not null });
+        await NoteSecurityAsync(mayBeRestored: earlier is not null);
         return record with
         {
             WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation),
             EnabledUsers = [.. users.Intersect(earlier?.EnabledUsers ?? users)],
         };
+    }
+
+    /// <summary>Returns the users, roles and service tokens from before the restore. The first call must precede the restore.</summary>
+    /// <param name="mayBeRestored">True if an interrupted run may already have replaced them, so that only its note is reliable.</param>
+    public async Task<SecurityNote> NoteSecurityAsync(bool mayBeRestored = true)
+    {
+        if (_securityNote is not null) return _securityNote;
+
+        // Without the security index, the superuser cannot log in, not even to read the note.
+        if (await Logins!.IsSecurityIndexDownAsync(Cancellation)) return _securityNote = SecurityNote.Unknown;
+
+        var note = mayBeRestored ? await SecurityNote.LoadAsync(Client, Cancellation) ?? SecurityNote.Unknown : null;
+        var present = await SecurityNote.TakeAsync(Client, Cancellation);
+        _securityNote = note?.UpdatedWith(present) ?? present;
+        await _securityNote.SaveAsync(Client, Cancellation);
+        return _securityNote;
     }
 
     /// <summary>Returns the newest unfinished restore of this cluster that is selected, or null.</summary>

@@ -1,4 +1,3 @@
-using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Running;
@@ -82,6 +81,8 @@ internal sealed class StateRestore(RestoreSession session)
 
         if (plan.Features.Count > 0 && !record.HasState)
         {
+            // This comes first, because the global state replaces the list of the roles that cluster/ declares.
+            if (session.Logins is not null) await session.NoteSecurityAsync();
             if (plan.Features.Contains(RestoreRequest.GlobalState)) await RestoreGlobalStateAsync(record);
             await RestoreFeaturesAsync(plan, record);
 
@@ -99,10 +100,13 @@ internal sealed class StateRestore(RestoreSession session)
             if (plan.Features.Contains(RestoreRequest.GlobalState) && record.SnapshotPolicies is null)
                 await new LiveSnapshotPolicies(session).PutBackAsync(former: null);
             if (session.Logins is not null && record.EnabledUsers is null)
-                await new RestoredUsers(session).DisableRevivedAsync(record, await IsFromThisClusterAsync(plan));
+                await new RestoredUsers(session).DisableRevivedAsync(record, reverted: null, await IsFromThisClusterAsync(plan));
         }
 
-        if (session.Logins is not null) await session.Logins.DeleteSnapshotPasswordAsync(Cancellation);
+        if (session.Logins is null) return record;
+
+        await session.Logins.DeleteSnapshotPasswordAsync(Cancellation);
+        await SecurityNote.DeleteAsync(session.Client, Cancellation);
         return record;
     }
 
@@ -204,8 +208,6 @@ internal sealed class StateRestore(RestoreSession session)
         if (features.Count == 0) return;
 
         var logins = session.Logins;
-        if (logins is not null) await logins.RecordManagedLoginsAsync(Cancellation);
-
         var restoreRequest = new RestoreOrder([]) { Features = [.. features.Select(each => each.FeatureName)] };
         await session.Client.RestoreAsync(session.Repository, plan.Snapshot.Snapshot, restoreRequest, Cancellation);
         Progress.Report(new("features", "restoring", Detail: Words.List(restoreRequest.Features)));
@@ -213,7 +215,7 @@ internal sealed class StateRestore(RestoreSession session)
         if (logins is not null) await logins.RecoverSuperuserAsync(Cancellation);
         await session.Watch.PrimariesAsync(features.SelectMany(each => each.Indices), Cancellation);
 
-        if (logins is not null) await ReapplyLoginsAsync(logins, plan, record);
+        if (logins is not null) await new RestoredAccess(session, plan, record).RepairAsync(await IsFromThisClusterAsync(plan));
         session.Cluster.ForgetLogins();
     }
 
@@ -224,19 +226,4 @@ internal sealed class StateRestore(RestoreSession session)
     private async Task<bool> IsFromThisClusterAsync(RestorePlan plan) =>
         session.IsFromOwnBackup
         || (session.IsFromOwnRepository && await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation) <= plan.Snapshot.Started);
-
-    private async Task ReapplyLoginsAsync(RestoredLogins logins, RestorePlan plan, RestoreRecord record)
-    {
-        var isFromThisCluster = await IsFromThisClusterAsync(plan);
-        await new RestoredUsers(session).DisableRevivedAsync(record, isFromThisCluster);
-
-        session.Problems.AddRange(await session.Keys!.InvalidateRevivedAsync(record, isFromThisCluster, Cancellation));
-        foreach (var warning in await logins.ReapplyAsync(isFromThisCluster, IsOlderThanSnapshotAsync, Cancellation)) session.Warn(warning);
-
-        async Task<bool> IsOlderThanSnapshotAsync(string name)
-        {
-            var parameter = await session.Run.Context.Aws.Ssm.FindAsync(name, Cancellation);
-            return parameter?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
-        }
-    }
 }

@@ -44,17 +44,16 @@ public sealed class RestoredUserTests : LabScenario
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Users_TooManyForTheRecord_AreDisabledUnlessTheRunIsResumedWhichListsThemAndFails(bool isResumed)
+    public async Task Users_TooManyForTheRecord_AreDisabledAlsoByAResumedRun(bool isResumed)
     {
         for (var number = 0; number < 20; number++) await PutUserAsync($"user-{number}-{new string('x', 220)}");
         await LockOutAfterASnapshotAsync();
         if (isResumed) await Lab.KillAfterTheRestoreRequestAsync(Restore);
 
-        var run = await Lab.RunAsync(Restore);
+        var run = await Lab.MustAsync(Restore);
 
-        Assert.Equal(!isResumed, run.Succeeded);
-        Assert.Equal(isResumed ? ["ann", "anna", "bob"] : ["anna"], await WorkingUsersAsync());
-        Assert.Equal(isResumed, run.Output.Contains("ann, anna, bob, user-0-") && run.Output.Contains("user-9-"));
+        Assert.Equal(["anna"], await WorkingUsersAsync());
+        Assert.DoesNotContain("user-0-", run.Output);
         Assert.DoesNotContain("RestoreData", (await Lab.MustAsync("Status")).Output);
     }
 

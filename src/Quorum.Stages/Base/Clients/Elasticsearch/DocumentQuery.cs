@@ -8,6 +8,7 @@ internal enum DocumentPart
     Source,
     Version,
     VersionAndSource,
+    SequenceNumber,
 
     /// <summary>From 9.2 on, a search leaves vectors out of the source unless it asks for them.</summary>
     VersionAndSourceWithVectors,
@@ -29,7 +30,8 @@ internal sealed record DocumentQuery(string Index, DocumentPart Part = DocumentP
     {
         var body = new JsonObject { ["size"] = size, ["sort"] = new JsonArray("_doc") };
         if (Part != DocumentPart.Source) body["version"] = true;
-        if (Part == DocumentPart.Version) body["_source"] = false;
+        if (Part is DocumentPart.Version or DocumentPart.SequenceNumber) body["_source"] = false;
+        if (Part == DocumentPart.SequenceNumber) body["seq_no_primary_term"] = true;
         if (Part == DocumentPart.VersionAndSourceWithVectors) body["_source"] = new JsonObject { ["exclude_vectors"] = false };
 
         return body;

@@ -212,6 +212,12 @@ internal sealed record FoundDocument(
     [JsonInclude, JsonPropertyName("_version")]
     internal long Version { get; init; }
 
+    [JsonInclude, JsonPropertyName("_seq_no")]
+    internal long SequenceNumber { get; init; }
+
+    [JsonInclude, JsonPropertyName("_primary_term")]
+    internal long PrimaryTerm { get; init; }
+
     /// <summary>In JSON, a line break can only stand between values, so a space can replace it.</summary>
     internal string OneLine => Text.Replace('\n', ' ').Replace('\r', ' ').Trim();
 

@@ -9,6 +9,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Operations.Restore.Steps;
 
+/// <summary>Where the password of a user that Quorum manages comes from after a restore.</summary>
+internal enum PasswordSource { Ssm, Unchanged, Snapshot, New }
+
 /// <summary>
 /// Makes the logins in SSM work again after a restore of the security feature, which reverts all users and passwords, including the
 /// superuser's. Also deletes restored users that Quorum had taken out of use after the snapshot.
@@ -26,8 +29,6 @@ internal sealed class RestoredLogins(
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly ElasticsearchClient _admin = connect(superuser);
-    private IReadOnlyList<NativeUser> _usersBeforeRestore = [];
-    private JsonObject _rolesBeforeRestore = [];
 
     /// <summary>
     /// The SSM parameter in which an operator can store the password that <c>elastic</c> had when the snapshot was taken. Restoring the
@@ -53,17 +54,6 @@ internal sealed class RestoredLogins(
                 $"deploy before you repeat the restore. The nodes have no working rescue login "
                 + $"(an emergency superuser that a restore does not change), and a deployment adds it if it is missing: "
                     + $"{Advice.Deploy}\nor {OldPasswordRemedy}");
-    }
-
-    /// <summary>
-    /// Remembers the users and roles that Quorum manages, because the restore removes any that were created after the snapshot.
-    /// </summary>
-    public async Task RecordManagedLoginsAsync(CancellationToken cancellation)
-    {
-        if (await IsSecurityIndexDownAsync(cancellation)) return;
-
-        _usersBeforeRestore = await ReadManagedUsersAsync(cancellation);
-        _rolesBeforeRestore = await _admin.DefinitionsAsync(RolesPath, cancellation) ?? [];
     }
 
     /// <summary>True when the security index has no primary, so that users can be neither read nor changed.</summary>
@@ -106,11 +96,9 @@ internal sealed class RestoredLogins(
 
     /// <summary>Makes Elasticsearch's users match the logins in SSM again, after a restore has reverted the security index.</summary>
     /// <param name="isFromThisCluster">False when another cluster took the snapshot. That cluster's logins then get new passwords.</param>
-    /// <param name="isOlderThanSnapshot">Tests whether a password in SSM predates the snapshot. A person may have changed such a password
-    /// since, so it is not reapplied.</param>
     /// <returns>Warnings.</returns>
     public async Task<IReadOnlyList<string>> ReapplyAsync(
-        bool isFromThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
+        SecurityNote before, bool isFromThisCluster, Func<NativeUser, Task<PasswordSource>> choosePassword, CancellationToken cancellation)
     {
         var accounts = new ClusterAccounts(store, names, _admin);
         var loginParameters = await store.NamesAsync(names.Logins, cancellation);
@@ -118,13 +106,8 @@ internal sealed class RestoredLogins(
         var unknownAccounts = restored.Where(account => !loginParameters.Contains(names.Login(account.Name))).ToList();
 
         var warnings = new List<string>();
-        var ownPasswordUsers = isFromThisCluster ? await UsersWithOwnPasswordAsync(isOlderThanSnapshot, cancellation) : [];
-        if (ownPasswordUsers.Count > 0)
-            warnings.Add(
-                $"tell these people to log in with their password from the time of the snapshot: {Words.List(ownPasswordUsers)} "
-                + "(Quorum adds -a or -b to each person's user name)");
-
-        var missing = await ReapplyUsersAsync(accounts.Keys, ownPasswordUsers, cancellation);
+        await ReapplyRolesAsync(before, cancellation);
+        var missing = await ReapplyUsersAsync(before, accounts.Keys, choosePassword, warnings.Add, cancellation);
         if (missing.Count > 0)
             warnings.Add(
                 $"the restore deleted the users {Words.List(missing)}, because the snapshot lacks them. NAME-a and NAME-b belong to "
@@ -167,33 +150,15 @@ internal sealed class RestoredLogins(
             + $"to see its connection details, run {unknownAccount.Command}";
     }
 
-    /// <summary>
-    /// Returns the people whose restored password must be left alone. After a restore, Quorum normally resets each password to its value in
-    /// SSM. But people can change their own password, and SSM has only their initial one.
-    /// </summary>
-    private async Task<List<string>> UsersWithOwnPasswordAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
-    {
-        var ownPasswordUsers = new List<string>();
-        foreach (var user in await ReadManagedUsersAsync(cancellation))
-        {
-            var isPerson = ClusterAccounts.Of([user]) is [{ OwnsPassword: true } or { IsReader: true, Declared: false }];
-            if (isPerson && await isOlderThanSnapshot(names.UserPassword(user.Username))) ownPasswordUsers.Add(user.Username);
-        }
-
-        return ownPasswordUsers;
-    }
-
-    /// <summary>Recreates the users and roles that Quorum manages after a restore, and resets each password to its value in SSM.</summary>
-    /// <param name="ownPasswordUsers">The users whose password is not reset, because they may have chosen it themselves.</param>
+    /// <summary>Recreates the users that Quorum manages after a restore, and sets their passwords.</summary>
     /// <returns>The users that the restore deleted and that Quorum could not recreate, which can happen after an interrupted run.</returns>
     private async Task<IReadOnlyList<string>> ReapplyUsersAsync(
-        AccountKeys keys, List<string> ownPasswordUsers, CancellationToken cancellation)
+        SecurityNote before, AccountKeys keys, Func<NativeUser, Task<PasswordSource>> choosePassword, Action<string> warn,
+        CancellationToken cancellation)
     {
-        await ReapplyRolesAsync(cancellation);
-
         // A login has two Elasticsearch users, and each password rotation switches between them. Handle both, because the snapshot may
         // contain the user that is now inactive.
-        var users = _usersBeforeRestore.Concat(await ReadManagedUsersAsync(cancellation)).ToList();
+        var users = before.Users.Concat(await ReadManagedUsersAsync(_admin, cancellation)).ToList();
         var withAlternates = users.Concat(users.Select(AlternateOf)).DistinctBy(user => user.Username);
 
         var passwordFolder = names.UserPassword("").TrimEnd('/');
@@ -206,8 +171,7 @@ internal sealed class RestoredLogins(
 
             var password = await store.ReadAsync(parameter, cancellation);
             if (password is null) retired.Add(user.Username);
-            else if (ownPasswordUsers.Contains(user.Username)) await _admin.PutUserAsync(user, password: null, cancellation);
-            else await _admin.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
+            else if (await PutUserAsync(user, await choosePassword(user), password, cancellation) is { } warning) warn(warning);
         }
 
         foreach (var user in retired.Intersect(users.Select(user => user.Username)))
@@ -217,13 +181,36 @@ internal sealed class RestoredLogins(
         return [.. orphanedPasswords.Select(parameter => parameter.Split('/')[^1]).Where(HasRotationSuffix)];
     }
 
-    private async Task ReapplyRolesAsync(CancellationToken cancellation)
+    /// <returns>What the person must be told, or null.</returns>
+    private async Task<string?> PutUserAsync(NativeUser user, PasswordSource source, string stored, CancellationToken cancellation)
     {
-        foreach (var (name, role) in _rolesBeforeRestore.Where(role => IsManagedByQuorum(role.Value?["metadata"])))
+        if (source == PasswordSource.Unchanged) return null;
+        if (source == PasswordSource.Snapshot) return $"tell {user.Username} to log in with the password from the time of the snapshot";
+
+        var parameter = names.UserPassword(user.Username);
+        var password = source == PasswordSource.New ? Passwords.Make() : stored;
+        if (password != stored) await store.WriteSecretAsync(parameter, password, overwrite: true, cancellation);
+        await _admin.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
+        if (password == stored) return null;
+
+        // During a rotation, the login may already belong to the person's other user.
+        var account = ClusterAccounts.AccountOf(user)!;
+        if ((await new LoginReader(store, names).CredentialsAsync(account, cancellation))?.User != user.Username) return null;
+
+        await store.WriteSecretAsync(names.Login(account), $"{user.Username}:{password}", overwrite: true, cancellation);
+        return $"{account} has a new password, because the user was changed after the snapshot. "
+            + $"Send {account} the login in the SSM parameter {names.Login(account)}";
+    }
+
+    /// <summary>Writes only the roles that differ, because the next restore would take any write for a change.</summary>
+    private async Task ReapplyRolesAsync(SecurityNote before, CancellationToken cancellation)
+    {
+        var restored = await _admin.DefinitionsAsync(RolesPath, cancellation);
+        foreach (var (name, role) in before.Roles.Where(role => !JsonNode.DeepEquals(role.Value, restored?[role.Key])))
         {
             var body = role!.DeepClone().AsObject();
             body.Remove("transient_metadata");
-            await _admin.PutOrDeleteDefinitionAsync($"{RolesPath}/{name}", body, cancellation);
+            await _admin.PutOrDeleteDefinitionAsync($"{RolesPath}/{Uri.EscapeDataString(name)}", body, cancellation);
         }
     }
 
@@ -245,9 +232,9 @@ internal sealed class RestoredLogins(
         return await CanLogInAsync(rescue.AuthenticateAsync(cancellation)) ? rescue : null;
     }
 
-    private async Task<List<NativeUser>> ReadManagedUsersAsync(CancellationToken cancellation)
+    public static async Task<List<NativeUser>> ReadManagedUsersAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        var users = await _admin.UsersAsync([], cancellation);
+        var users = await client.UsersAsync([], cancellation);
         return [.. users.Where(user => IsManagedByQuorum(user.Metadata) && HasRotationSuffix(user.Username))];
     }
 

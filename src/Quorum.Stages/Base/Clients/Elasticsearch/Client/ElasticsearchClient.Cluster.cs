@@ -209,6 +209,10 @@ internal sealed partial class ElasticsearchClient
     public Task PutSettingsAsync(IReadOnlyDictionary<string, string?> values, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Put, "/_cluster/settings", new JsonObject { ["persistent"] = Object(values) }, cancellation);
 
+    /// <param name="value">Null removes the setting.</param>
+    internal Task PutTransientSettingAsync(string name, string? value, CancellationToken cancellation) => ChangeAsync(
+        HttpMethod.Put, "/_cluster/settings", new JsonObject { ["transient"] = new JsonObject { [name] = value } }, cancellation);
+
     /// <summary>Flushes the translogs, so that recovery after a restart has little to replay.</summary>
     /// <remarks>It is sent once: while a primary is missing, every node takes a minute to answer, and flushes the rest at once.</remarks>
     public Task FlushAsync(CancellationToken cancellation) =>

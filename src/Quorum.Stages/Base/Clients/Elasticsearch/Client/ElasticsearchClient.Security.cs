@@ -100,6 +100,24 @@ internal sealed partial class ElasticsearchClient
     internal Task DeleteKibanaTokenAsync(string name, CancellationToken cancellation) =>
         DeleteAsync($"{KibanaCredentials}/token/{Escape(name)}", cancellation);
 
+    /// <param name="token">The account and the token's name, such as <c>elastic/fleet-server/first</c>.</param>
+    internal Task DeleteServiceTokenAsync(string token, CancellationToken cancellation) =>
+        DeleteAsync($"/_security/service/{token.Insert(token.LastIndexOf('/'), "/credential/token")}", cancellation);
+
+    /// <summary>
+    /// Returns a version for each user, role and service token, by the id of its document in the security index. Every change, also of a
+    /// password, gives a document a new version, and a restore brings the old one back. No document's source is read.
+    /// </summary>
+    internal async Task<Dictionary<string, string>> SecurityVersionsAsync(CancellationToken cancellation)
+    {
+        var query = new DocumentQuery(".security", DocumentPart.SequenceNumber);
+        var pages = await ReadDocumentsAsync(query, all => all.ToListAsync(cancellation).AsTask(), cancellation);
+        string[] kinds = ["user-", "reserved-user-", "role-", "service_account_token-"];
+        return pages.SelectMany(page => page)
+            .Where(document => kinds.Any(kind => document.Id.StartsWith(kind, StringComparison.Ordinal)))
+            .ToDictionary(document => document.Id, document => $"{document.PrimaryTerm}:{document.SequenceNumber}");
+    }
+
     private Task SendSecretAsync(HttpMethod method, string path, JsonObject body, SecretInBody? secret, CancellationToken cancellation) =>
         _transport.SendAsync(new ElasticsearchCall(method, path) { Body = Json(body), Secret = secret }, cancellation);
 
