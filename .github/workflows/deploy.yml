@@ -29,7 +29,7 @@ on:
         description: --confirm, the cluster's name
         type: string
       allow:
-        description: --allow, resources that may be replaced or deleted, joined by +
+        description: --allow, the names of refused changes, joined by +
         type: string
       allow-versions:
         description: --allow-versions, known problems to accept, joined by +

@@ -18,6 +18,7 @@ internal sealed partial class Rest
         new("PUT", "/_data_stream/{index}", "indices:admin/data_stream/create", Change(CreateStream), "timeout"),
         new("DELETE", "/_data_stream/{index}", "indices:admin/data_stream/delete", Change(DeleteStreams)),
         new("POST", "/{index}/_rollover", "indices:admin/rollover", RollOverAsync, "timeout"),
+        .. StreamLifecycleRoutes,
     ];
 
     /// <summary>Returns the name of the index's data stream, or null if the index is not a backing index.</summary>

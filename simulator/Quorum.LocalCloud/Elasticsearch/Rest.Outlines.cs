@@ -83,14 +83,12 @@ internal sealed partial class Rest
                 aliases[alias] = AliasJson(options);
             }
         }
-        var lifecycle = parts.Select(part => part?["lifecycle"]).LastOrDefault(given => given is not null);
-        var streamOptions = parts.Select(part => part?["data_stream_options"]).LastOrDefault(given => given is not null);
         return new()
         {
             Mappings = mappings.ToJsonString(),
             Aliases = aliases,
-            StreamLifecycle = lifecycle?.ToJsonString(),
-            StreamOptions = streamOptions?.ToJsonString(),
+            StreamLifecycle = ComposeLifecycle(parts),
+            StreamOptions = ComposeStreamOptions(parts),
         };
     }
 

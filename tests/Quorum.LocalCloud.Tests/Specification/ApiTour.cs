@@ -162,6 +162,12 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.RollOverAsync("events", default));
         await Call(() => Client.HasWritesInProgressAsync(index, default));
         await Call(() => Client.StreamRetentionsAsync(default));
+        await Call(() => Client.StreamStatesAsync(default));
+        await cluster.MustSendAsync("PUT", "/_data_stream/events/_lifecycle", """{"data_retention":"7d"}""");
+        await cluster.MustSendAsync("GET", "/_data_stream/events/_lifecycle");
+        await cluster.MustSendAsync("DELETE", "/_data_stream/events/_lifecycle");
+        await cluster.MustSendAsync("PUT", "/_data_stream/events/_options", """{"failure_store":{"enabled":true}}""");
+        await cluster.MustSendAsync("DELETE", "/_data_stream/events/_options");
         await cluster.MustSendAsync("GET", "/_data_stream");
         await Call(() => Client.DataStreamsAsync(default));
         await Call(() => Client.StreamMembersAsync(default));

@@ -7,8 +7,8 @@ public sealed class ArchitectureTests
     internal static readonly string[] Layers =
     [
         .. Floor("Base", "Input Clients Running Stack Cluster"),
-        .. Floor("Features", "Images Logins Inspection Alarms Snapshots Kibana Declarations Local Secrets Certificates Capacity"),
-        .. Floor("Features", "Smoke Status Verification History Documentation Updates Bootstrap"),
+        .. Floor("Features", "Images Logins Inspection Alarms Retentions Snapshots Kibana Declarations Local Secrets Certificates"),
+        .. Floor("Features", "Capacity Smoke Status Verification History Documentation Updates Bootstrap"),
         .. Floor("Operations", "Roll Rollback Rotation Restore Moving Drills Destroying"),
         .. Floor("Pipeline", "Plan BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster"),
         .. Floor("Hosting", "Reports Runner"),

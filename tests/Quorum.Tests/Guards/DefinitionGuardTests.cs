@@ -10,19 +10,6 @@ namespace Quorum.Tests.Guards;
 
 public sealed class DefinitionGuardTests
 {
-    [Theory]
-    [InlineData("logs", "delete", true)]
-    [InlineData("other", "delete", false)]
-    [InlineData("logs", "warm", false)]
-    public void NewPolicy_CutsARetentionOnlyIfItDeletesExistingIndices(string indexPolicy, string phase, bool reducesRetention)
-    {
-        var action = phase == "delete" ? "delete" : "readonly";
-        var body = JsonNode.Parse($$"""{ "policy": { "phases": { "{{phase}}": { "actions": { "{{action}}": { } } } } } }""")!;
-        var index = new IndexSettings("logs-1", new Dictionary<string, string> { ["index.lifecycle.name"] = indexPolicy });
-
-        Assert.Equal(reducesRetention, Retention.ReductionsForExisting(Creation(new(new(Kind.Ilm, "logs"), body)), [index]).Any());
-    }
-
     [Fact]
     public void Logins_BringOnlyTheRolesThatTheyNeedOrFree()
     {

@@ -63,8 +63,10 @@ public sealed class AllGuardsTests
             LabRun? run = null;
             await runner.RunAsync(async () => run = await lab.RunAsync(command));
 
-            var isRefused = Regex.IsMatch(run!.Output, $"(?s)(failed|stopped before it changed the cluster): .*{guardCase.ReasonPattern}");
-            Assert.True(isRefused && !run.Succeeded, lab.Transcript);
+            var passes = command == "Plan" && guardCase.PlanOnlyWarns;
+            var verdict = passes ? "warning" : "(failed|stopped before it changed the cluster)";
+            var hasReason = Regex.IsMatch(run!.Output, $"(?s){verdict}: .*{guardCase.ReasonPattern}");
+            Assert.True(hasReason && run.Succeeded == passes, lab.Transcript);
             Assert.DoesNotContain(runner.Writes, write => write.StopsANode);
         }
     }

@@ -4,6 +4,7 @@ using Quorum.Infra;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Scenarios.Failures;
 using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Operations.Restore.Lifecycles;
 
 namespace Quorum.Scenarios.Guards;
 
@@ -20,6 +21,7 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
     [
         FromEdit("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAwsAccount(),
         new("history", "disable user ada", CheckOutOlderCommitAsync),
+        new("retention", "ilm-keep-[0-9a-f]{6}: .*90d → 7d", ShortenARetentionAsync) { PlanOnlyWarns = true },
         FromEdit("version", "downgrade", lab => lab.Set("ElasticsearchVersion", "8.17.1")),
         FromEdit("node-retention", "would change a retention", lab => lab.SetNodeSetting($"{NodeRetentionTests.Max}: 30d")),
         FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAwsAccount(),
@@ -54,6 +56,9 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
 
     public Shape Shape { get; init; } = Shape.Deployed;
 
+    /// <summary>True if the deployment only needs a consent, which no pull request can give.</summary>
+    public bool PlanOnlyWarns { get; init; }
+
     /// <summary>True if the guard runs only with <c>Cloud = aws</c>. Such a case begins without a cluster.</summary>
     public bool NeedsAwsAccount { get; private init; }
 
@@ -66,6 +71,13 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
         edit(lab);
         return Task.CompletedTask;
     });
+
+    private static async Task ShortenARetentionAsync(Lab lab)
+    {
+        await lab.SendAsync("PUT", "/_ilm/policy/keep", Ilm.Policy(Ilm.DeletePhase("90d")));
+        await lab.SendAsync("PUT", "/orders", """{"settings":{"index.lifecycle.name":"keep"}}""");
+        lab.Copy.Write("cluster/ilm/keep.json", Ilm.Policy(Ilm.DeletePhase("7d")));
+    }
 
     private static GuardCase FromFailureScenario(string guard, string reason, string name)
     {

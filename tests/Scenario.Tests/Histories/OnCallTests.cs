@@ -230,7 +230,7 @@ public sealed class OnCallTests : LabScenario
         var confirmed = await Lab.RunAsync($"Deploy {Confirm}");
         Assert.Matches("(?s)cluster/ was not applied.*365d → 7d", confirmed.Output);
         Assert.Contains("365d", await Lab.SendAsync("GET", "/_ilm/policy/shop"));
-        Assert.Matches("With your consent, this deployment will shorten .* 365d → 7d", (await Lab.MustAsync($"Deploy {Confirm}")).Output);
+        Assert.Matches("With your consent, this deployment will change .* 365d → 7d", (await Lab.MustAsync($"Deploy {Confirm}")).Output);
     }
 
     [Fact]
@@ -291,7 +291,7 @@ public sealed class OnCallTests : LabScenario
         Lab.ConfigureRecovery("70mb");
 
         foreach (var command in (string[])["Plan", "Plan --since earlier.json"])
-            Assert.Matches("Deploy would shorten a retention of [^,]* 365d → 7d, restart", (await Lab.MustAsync(command)).Output);
+            Assert.Matches("Deploy would change the retention of [^,]* 365d → 7d, restart", (await Lab.MustAsync(command)).Output);
     }
 
     /// <summary>Kills a rollback right after it has recorded which deployment it rolls back.</summary>

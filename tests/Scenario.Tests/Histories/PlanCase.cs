@@ -16,7 +16,7 @@ namespace Quorum.Scenarios.Histories;
 internal sealed partial class PlanCase(Lab lab, History history)
 {
     private const string EarlierPlan = "artifacts/earlier.json", NoChangeMessage = "would change nothing";
-    private const string AdminPhrase = "an administrator", ConfirmationPhrase = "Deploy will need --confirm";
+    private const string AdminPhrase = "an administrator", ConfirmationPhrase = "Deploy will ask first";
 
     /// <summary>An SSM parameter that is missing from the account. A plan that only compares two commits cannot detect this.</summary>
     private const string MissingParameter = $"/quorum/{Lab.ClusterName}/https";
@@ -47,7 +47,8 @@ internal sealed partial class PlanCase(Lab lab, History history)
         var livePlan = await PlanAsync("Plan");
 
         var isConfirmed = livePlan.Output.Contains(ConfirmationPhrase);
-        var deployment = await DeployAsync(role, tasks, isConfirmed ? $"Deploy --confirm {Lab.ClusterName}" : "Deploy");
+        var names = Regex.Matches(livePlan.Output, @"(?m)^ +(\S+-[0-9a-f]{6}): change the retention").Select(name => name.Groups[1].Value);
+        var deployment = await DeployAsync(role, tasks, isConfirmed ? $"Deploy --allow {string.Join('+', names.Distinct())}" : "Deploy");
         deployment = deployment with { Versions = [formerVersion, lab.Settings.ElasticsearchVersion], IsConfirmed = isConfirmed };
         return
         [

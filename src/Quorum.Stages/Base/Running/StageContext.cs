@@ -6,6 +6,7 @@ using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running.Unfinished;
 using Quorum.Foundation;
+using Quorum.Infra.Config;
 
 namespace Quorum.Base.Running;
 
@@ -56,6 +57,12 @@ internal sealed class StageContext(QuorumSettings settings, IClock clock) : IDis
     /// Everything that Quorum told the user this deployment would remove. The user's confirmation covers no other removal.
     /// </summary>
     internal HashSet<string> ListedRemovals { get; } = [];
+
+    /// <summary>Whether a stage has looked for changes of retentions. From then on, only the writes themselves are checked.</summary>
+    internal bool AreRetentionsChecked { get; set; }
+
+    /// <summary>The stack's snapshot options before this deployment changed them. Null in any other run.</summary>
+    internal SnapshotPlan? FormerSnapshotPlan { get; set; }
 
     internal WorkStore UnfinishedWorkStore => new(Aws.Ssm, Settings.ParameterPath);
 

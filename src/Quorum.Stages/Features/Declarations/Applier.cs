@@ -188,10 +188,9 @@ internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchCli
     private Task WriteAppliedRecordsAsync(
         List<Change> changes, Func<Change, AppliedRecord?> appliedRecordOf, CancellationToken cancellation)
     {
-        if (changes.Count == 0) return Task.CompletedTask;
-
-        var settings = changes.ToDictionary(change => AppliedRecord.SettingOf(change.Id), change => appliedRecordOf(change)?.Text);
-        return deployClient.PutSettingsAsync(settings, cancellation);
+        var settings = changes.Where(change => !change.Id.Kind.IsOfAStream)
+            .ToDictionary(change => AppliedRecord.SettingOf(change.Id), change => appliedRecordOf(change)?.Text);
+        return settings.Count == 0 ? Task.CompletedTask : deployClient.PutSettingsAsync(settings, cancellation);
     }
 
     private sealed record Refusal(Change[] Step, string Why);

@@ -79,6 +79,15 @@ internal sealed partial class ClusterContent
         return content;
     }
 
+    /// <summary>Reads only the settings and these kinds, so that it also works while the security index is lost.</summary>
+    public static async Task<ClusterContent> ReadKindsAsync(ElasticsearchClient client, Kind[] kinds, CancellationToken cancellation)
+    {
+        var content = new ClusterContent();
+        await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
+        await content.ReadDefinitionsAsync(client, cancellation, kinds);
+        return content;
+    }
+
     /// <returns>Null if <c>cluster/</c> declares nothing and the cluster has no definition that Quorum manages.</returns>
     public static async Task<ClusterContent?> ReadAsync(
         ElasticsearchClient client,
@@ -164,9 +173,9 @@ internal sealed partial class ClusterContent
         }
     }
 
-    private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation, Kind[]? only = null)
     {
-        var kinds = Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms]).ToList();
+        var kinds = only ?? [.. Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms])];
         foreach (var (kind, response) in kinds.Zip(await Concurrently.SelectAsync(kinds, ReadAsync, cancellation))) Add(kind, response);
 
         async Task<JsonObject?> ReadAsync(Kind kind) =>

@@ -7,7 +7,7 @@ internal static class ExistingIndices
     /// <returns>Null if the change affects no template, or if no existing index matches the template.</returns>
     public static string? NoteOn(Change change, ClusterContent content, IReadOnlyCollection<Definition> plannedDefinitions)
     {
-        var changesBody = change.Verb == Verb.Create || change.Differences.Any();
+        var changesBody = change.Verb == Verb.Create || change.Differences.Any(difference => !IsOfStreams(difference));
         if (change.Wanted is null || !change.ChangesCluster || !changesBody) return null;
 
         var templates = plannedDefinitions.Where(each => each.Id.Kind == Kind.Template && IsOrUses(each, change.Id)).ToList();
@@ -21,6 +21,9 @@ internal static class ExistingIndices
             : $"{indices.Count} existing indices stay as they are, such as {indices[0]}";
         return $"{subject}; the change applies only to new indices, and to a data stream at its next rollover";
     }
+
+    /// <summary>Quorum applies a template's lifecycle and stream options to its existing streams.</summary>
+    private static bool IsOfStreams(string path) => path.Split('.', ':') is ["template", "lifecycle" or "data_stream_options", ..];
 
     private static bool IsOrUses(Definition template, Id id) =>
         template.Id == id

@@ -28,6 +28,14 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         User = new("users", "user", "/_security/user"),
         UnmanagedUser = User with { Noun = "native user" };
 
+    /// <summary>
+    /// The parts of an existing data stream that follow its template. They have no file: the folder is their field in a template, and the
+    /// wrapper is their field in the cluster state.
+    /// </summary>
+    public static readonly Kind
+        StreamLifecycle = new("lifecycle", "the lifecycle of data stream", "/_data_stream", "lifecycle"),
+        StreamOptions = new("data_stream_options", "the options of data stream", "/_data_stream", "options");
+
     /// <summary>The order in which the kinds are applied. Each comes after the kinds that it may refer to.</summary>
     public static readonly Kind[] InApplyOrder = [Setting, Slm, Ilm, Synonyms, Script, Pipeline, Component, Template, Role, User];
 
@@ -41,6 +49,8 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     public string? PlainExtension { get; private init; }
 
     public int MaxBytes { get; private init; } = TextFile.MaxBytes;
+
+    public bool IsOfAStream => this == StreamLifecycle || this == StreamOptions;
 
     public bool SharesOneFile => this == Setting || this == User;
 
@@ -77,7 +87,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
 
 internal sealed record Id(Kind Kind, string Name)
 {
-    public string Path => $"{Kind.Api}/{Uri.EscapeDataString(Name)}";
+    public string Path => $"{Kind.Api}/{Uri.EscapeDataString(Name)}{(Kind.IsOfAStream ? $"/_{Kind.WrapperField}" : "")}";
 
     /// <summary>The kind and the name for a list. A name that somebody chose in the cluster may contain a line break.</summary>
     public string DisplayName => Words.OneLine(ToString());

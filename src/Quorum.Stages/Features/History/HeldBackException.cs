@@ -3,8 +3,8 @@ using Quorum.Foundation;
 namespace Quorum.Features.History;
 
 /// <summary>
-/// Thrown when a deployment is refused because it would undo a hotfix or a rollback. A CI job that gets this exception still updates logins
-/// and renews expiring certificates, because these cannot wait until the team resolves the conflict.
+/// Thrown when a deployment is refused because it would undo a hotfix or a rollback, or lacks a consent. A CI job that gets this exception
+/// still updates logins and renews expiring certificates, because these cannot wait until the team resolves the conflict.
 /// </summary>
 internal sealed class HeldBackException(string message, Remedy remedy) : StageException(message, remedy)
 {

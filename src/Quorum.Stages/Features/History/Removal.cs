@@ -11,11 +11,11 @@ internal sealed record Removal(string Verb, string Name = "")
 {
     public const string RemoveSlotVerb = "remove the slot", ReEnableVerb = "re-enable";
 
-    /// <summary>Whether the change shortens a retention period. The cluster would delete data sooner, which is irreversible.</summary>
-    public bool IsRetentionCut { get; init; }
+    /// <summary>Whether data could be deleted sooner. A plan puts that first, because it is irreversible.</summary>
+    public bool IsOfARetention { get; private init; }
 
-    /// <summary>Whether a retention cut concerns only logs or deleted files, and no index or snapshot.</summary>
-    public bool SparesData { get; init; }
+    /// <summary>What is changed, without its values, such as "the retention of the logs". Null if the phrase has no values.</summary>
+    public string? Topic { get; init; }
 
     /// <summary>Whether the change affects access control.</summary>
     public bool AffectsAccess { get; init; }
@@ -33,15 +33,15 @@ internal sealed record Removal(string Verb, string Name = "")
     public Func<IReadOnlyList<Definition>, bool>? IsDeclaredBy { get; init; }
 
     /// <summary>
-    /// A key for recognising the same destructive change in two lists. The key omits the new value, so cutting a policy's retention to 7
-    /// days or to 30 days counts as the same change. It also omits the affected data, because indices come and go during a roll.
+    /// A key for recognising the same destructive change in two lists. The key omits the values, so cutting the logs' retention to 7 days
+    /// or to 14 days counts as the same change.
     /// </summary>
-    public string Key => $"{Verb.Split([" → ", Retention.AffectedSeparator], StringSplitOptions.None)[0]} {Name}";
+    public string Key => Topic ?? $"{Verb} {Name}";
 
-    public static Removal ForCut(string verb, bool sparesData = false) => new(verb) { IsRetentionCut = true, SparesData = sparesData };
+    public static Removal ForRetention(string verb, string topic) => new(verb) { IsOfARetention = true, Topic = topic };
 
     public static Removal ForUndoneChange(Difference change) =>
-        new($"undo a deployed change: {change}") { UndoesDeployedChange = true, ItemId = change.Item.Name };
+        new($"undo a deployed change: {change}") { UndoesDeployedChange = true, ItemId = change.Item.Name, Topic = $"{change.Item}" };
 
     /// <summary>
     /// Formats what a deployment would remove, with one line for each action, such as "remove 2 slots: es-a2, es-b2". If two entries

@@ -1,9 +1,6 @@
-using Quorum.Base.Clients.Elasticsearch;
-using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Git;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
-using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
 using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Deploying;
@@ -12,8 +9,8 @@ using Quorum.Foundation;
 namespace Quorum.Features.History;
 
 /// <summary>
-/// Prevents an outdated checkout from accidentally undoing deployed work, such as a colleague's hotfix, and any checkout from shortening
-/// the retention of existing data. The user can override this guard, but only for the changes that were listed at the start of the run.
+/// Prevents an outdated checkout from accidentally undoing deployed work, such as a colleague's hotfix. The user can override this guard,
+/// but only for the changes that were listed at the start of the run.
 /// </summary>
 /// <param name="confirm">The value of <c>--confirm</c>. The user overrides the guard by passing the cluster's name.</param>
 internal sealed class RemovalGuard(StageContext context, string? confirm)
@@ -30,16 +27,9 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// <summary>Whether the run skips <c>ProvisionInfra</c>, and therefore reverts nothing in the stack.</summary>
     public bool SkipsTheStack { get; init; }
 
-    /// <summary>What <see cref="ReadRetentionBaselineAsync"/> returned before a restore, or null outside a restore.</summary>
-    public string? RetentionBaseline { get; init; }
-
     private string Root => context.Settings.Root;
 
     private string DeclarationsHash => ClusterDeclarations.HashOf(context.Desired.Declared);
-
-    private bool DeclaresRetentions => context.Desired.Declared.Any(RetentionCuts.MayHaveRetention);
-
-    private ClusterUse LoginUse => IsPreview ? ClusterUse.Smoke : ClusterUse.Deploy;
 
     private MainBranch Main => MainBranch.Of(context.Settings);
 
@@ -58,53 +48,15 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         return [.. stack, .. reader.FindInImages(), .. await reader.FindInDefinitionsAsync(cluster: null, cancellation)];
     }
 
-    /// <summary>Finds the retention cuts. If the cluster does not respond, <c>cluster/</c> is checked after the roll.</summary>
-    public async Task<List<Removal>> ReadRetentionCutsAsync(CancellationToken cancellation, bool onlyTheStack = false)
-    {
-        if (IsPreview && await context.IsLocalCloudDownAsync(cancellation)) return [];
-        if (await context.Store.ReadBootstrappedAsync(cancellation) is null) return [];
-
-        // A cluster has snapshots from its first deployment on, so they need not be listed.
-        var stack = SkipsTheStack ? null : await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
-        var stackRemovals = stack is null ? [] : Removals.FindInStack(stack.Graph, context.Settings.Infra);
-        var cuts = stackRemovals.FindAll(removal => removal is { IsRetentionCut: true, SparesData: false });
-        if (onlyTheStack) return cuts;
-
-        var ofNodes = RetentionCuts.InNodeSettings(context.Settings);
-        if (ofNodes is [] && !DeclaresRetentions) return cuts;
-
-        try
-        {
-            var cluster = await context.FindClusterAsync(cancellation);
-            if (await cluster.WhyUnreachableAsync(LoginUse, cancellation) is not null) return cuts;
-
-            return [.. cuts, .. await ReadDeclaredCutsAsync(cluster, ofNodes, cancellation)];
-        }
-        catch (Exception failure) when (failure.IsClusterFailure)
-        {
-            return cuts;
-        }
-    }
-
-    /// <summary>Notes which retentions of <c>cluster/</c> are in effect, before a restore replaces the cluster's definitions.</summary>
-    /// <returns>A value for <see cref="RetentionBaseline"/>, or null if the folder is refused or declares no retention.</returns>
-    public async Task<string?> ReadRetentionBaselineAsync(ElasticsearchClient client, CancellationToken cancellation)
-    {
-        if (Problem.OfRefused(() => _ = context.Desired.Declared) is not null || !DeclaresRetentions) return null;
-
-        return await new RetentionCuts(client, context.Desired.Declared, context.Clock.Now, cancellation).BaselineAsync();
-    }
-
     /// <summary>
     /// Runs the final check for removals just before <c>cluster/</c> is applied. If the check passes, this checkout's definitions are
     /// recorded as deployed.
     /// </summary>
-    /// <exception cref="HeldBackException">A retention cut is not confirmed, or the folder is incomplete.</exception>
+    /// <exception cref="HeldBackException">The folder is incomplete, or has a retention that would not work.</exception>
     /// <exception cref="StageException">A removal is not confirmed, or the removals cannot be determined.</exception>
     public async Task RequireForDefinitionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         await RequireRemovalsConfirmedAsync(cluster, cancellation);
-        if (DeclaresRetentions) await RequireCutsConfirmedAsync(cluster, cancellation);
         if (await new ClusterDeclarations(context).RefusalOfRetentionsAsync(cluster, cancellation) is { } mistake)
             throw new HeldBackException(mistake.Message, mistake.Remedy);
 
@@ -159,22 +111,6 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         using var reader = await ReaderAsync(cancellation);
         if (Policy.RefusalBeforeApply(await reader.FindInDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal)
             throw refusal;
-    }
-
-    private async Task RequireCutsConfirmedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
-    {
-        var reading = ReadDeclaredCutsAsync(cluster, ofNodes: [], cancellation);
-        var cuts = await StepFailedException.WrapFailureAsync("cluster/ is not applied", reading);
-        if (Policy.RefusalBeforeApply(Policy.PartsFor(cuts), context.ListedRemovals) is { } refusal)
-            throw new HeldBackException(refusal.Message, refusal.Remedy);
-    }
-
-    private async Task<List<Removal>> ReadDeclaredCutsAsync(
-        ProvisionedCluster cluster, List<Definition> ofNodes, CancellationToken cancellation)
-    {
-        var client = await cluster.ClientAsync(LoginUse, cancellation);
-        var cuts = new RetentionCuts(client, context.Desired.Declared, context.Clock.Now, cancellation) { OfNodes = ofNodes };
-        return [.. (await cuts.FindAsync(RetentionBaseline)).Select(cut => Removal.ForCut(cut))];
     }
 
     /// <summary>Begins an outcome's summary with the result of <see cref="DescribeRevertAsync"/>, if there is one.</summary>

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Features.History;
 
-/// <summary>Decides whether a deployment may undo another checkout's changes, or shorten a retention. Performs no I/O.</summary>
+/// <summary>Decides whether a deployment may undo another checkout's changes. Performs no I/O.</summary>
 /// <param name="confirm">The cluster's name, if the user has confirmed the removals.</param>
 /// <param name="rerunCommand">The command that an error message tells the user to run again.</param>
 internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Advice rerunCommand)
@@ -13,22 +13,8 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
 
     private Remedy ConfirmRemedy => $"to make the listed changes anyway: {rerunCommand.With("--confirm", settings.ClusterName)}";
 
-    /// <summary>If two parts have the same removal, the later one counts, because a retention cut comes last and names its data.</summary>
     public static List<Removal> AllOf(IEnumerable<ForeignChanges> parts) =>
-        [.. parts.SelectMany(part => part.Removals).GroupBy(removal => removal.Key, (_, same) => same.Last())];
-
-    /// <summary>Returns the cuts as a part that needs a confirmation from any checkout, or no part if there is no cut.</summary>
-    public List<ForeignChanges> PartsFor(List<Removal> cuts)
-    {
-        Remedy fix = $"if that is a mistake, correct the retention (the unit m means minutes, not months), then {rerunCommand}";
-        return cuts is [] ? [] : [new(new("existing data would be deleted sooner", fix), cuts)];
-    }
-
-    /// <summary>Returns a plan's warning of the cuts, or null if there is none.</summary>
-    public Problem? ConfirmationNotice(List<Removal> cuts) => cuts is []
-        ? null
-        : Problem.Warning(
-            $"Deploy will need --confirm {settings.ClusterName}, because it would {string.Join("; ", Removal.Lines(cuts))}", ConfirmRemedy);
+        [.. parts.SelectMany(part => part.Removals).DistinctBy(removal => removal.Key)];
 
     /// <returns>Null when the deployment may begin.</returns>
     public HeldBackException? Refusal(IReadOnlyList<ForeignChanges> parts)

@@ -6,6 +6,7 @@ using Quorum.Base.Running;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.Declarations.Governing;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Config;
@@ -32,8 +33,8 @@ internal sealed class Removals(StageContext context)
         return
         [
             .. removals,
-            .. RetentionCut("the logs", logDays, wanted.LogRetentionDays, sparesData: true),
-            .. RetentionCut("deleted snapshot files", NoncurrentVersionDays(stack), wanted.SnapshotVersionDays, sparesData: true),
+            .. RetentionCut("the logs", logDays, wanted.LogRetentionDays),
+            .. RetentionCut("deleted snapshot files", NoncurrentVersionDays(stack), wanted.SnapshotVersionDays),
             .. SnapshotRemovals(present.SnapshotPlan, wanted.Snapshots),
             .. NetworkAccessChanges(stack, wanted),
         ];
@@ -58,7 +59,8 @@ internal sealed class Removals(StageContext context)
             return
             [
                 .. from change in set.Changes
-                   from removal in Of(change, set, content)
+                   let removal = Of(change)
+                   where removal is not null
                    select removal with { IsDeclaredBy = DeclaredByPredicate(change), ItemId = $"{change.Id}" },
             ];
 
@@ -79,13 +81,13 @@ internal sealed class Removals(StageContext context)
         }
     }
 
-    private static IEnumerable<Removal> Of(Change change, ChangeSet set, ClusterContent content)
+    private static Removal? Of(Change change)
     {
         var name = $"{change.Id}";
         var affectsAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
         var hasFileChanged = change.LastApplied is { StoredHash: not AppliedRecord.PendingHash } applied
             && applied.DeclaredHash != change.Wanted?.Hash;
-        Removal? removal = change.Verb switch
+        return change.Verb switch
         {
             Verb.Disable => new("disable", name),
             Verb.Remove => new("remove", name),
@@ -93,24 +95,26 @@ internal sealed class Removals(StageContext context)
             Verb.Update when DeclaredUsers.HasApiKey(change.Stored) && !DeclaredUsers.HasApiKey(change.Wanted) =>
                 new("invalidate the API key of", name),
             Verb.Update when affectsAccess && hasFileChanged => new("change the permissions of", name) { AffectsAccess = true },
+            Verb.Update when hasFileChanged => RetentionChangeOf(change),
             _ => null,
         };
-        var cuts = Retention.DescribeReductions(change, set.Before, set.After)
-            .Concat(Retention.ReductionsForExisting(change, content.Indices))
-            .Select(cut => Removal.ForCut(cut));
-        return removal is null ? cuts : cuts.Prepend(removal);
     }
+
+    private static Removal? RetentionChangeOf(Change change) =>
+        GoverningChanges.Of(change.Id, JsonTree.Flatten(change.Stored!.Body), JsonTree.Flatten(change.Wanted!.Body)) is { } governing
+            ? Removal.ForRetention(governing.Summary, governing.Id)
+            : null;
 
     private static IEnumerable<Removal> SnapshotRemovals(SnapshotPlan present, SnapshotPlan wanted)
     {
         var removals = RetentionCut("snapshots", present.Days, wanted.Days).ToList();
         if (wanted.Primary.Period > present.Primary.Period)
-            removals.Add(new($"take fewer snapshots: {present.Interval} → {wanted.Interval}"));
+            removals.Add(new($"take fewer snapshots: {present.Interval} → {wanted.Interval}") { Topic = "snapshotInterval" });
         if (present.Bucket is null) return removals;
         if (present.Bucket != wanted.Bucket) return [.. removals, new($"stop the backups to bucket {present.Bucket.Name}")];
 
         if (wanted.Backup.Period > present.Backup.Period)
-            removals.Add(new($"take fewer backups: {present.BackupInterval} → {wanted.BackupInterval}"));
+            removals.Add(new($"take fewer backups: {present.BackupInterval} → {wanted.BackupInterval}") { Topic = "backupInterval" });
         return [.. removals, .. RetentionCut("backups", present.BackupDays, wanted.BackupDays)];
     }
 
@@ -151,8 +155,8 @@ internal sealed class Removals(StageContext context)
         return days.Max();
     }
 
-    private static Removal[] RetentionCut(string what, int? present, int wanted, bool sparesData = false) =>
+    private static Removal[] RetentionCut(string what, int? present, int wanted) =>
         wanted < present
-            ? [Removal.ForCut($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}", sparesData)]
+            ? [Removal.ForRetention($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}", topic: what)]
             : [];
 }

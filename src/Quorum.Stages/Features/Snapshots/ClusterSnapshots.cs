@@ -1,6 +1,8 @@
 using System.Globalization;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Retentions;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
@@ -10,6 +12,12 @@ namespace Quorum.Features.Snapshots;
 internal sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal goal, IClock clock)
 {
     internal RepositoryGoal Goal => goal;
+
+    /// <inheritdoc cref="SnapshotPolicies.Consent"/>
+    internal Consent? Consent { get; init; }
+
+    /// <summary>The governing changes that <see cref="EnsureAsync"/> has left out for lack of a consent.</summary>
+    internal IReadOnlyList<GoverningChange> Unwritten { get; private set; } = [];
 
     /// <summary>Registers and verifies the repository and sets the policy where they differ. A second call changes nothing.</summary>
     /// <exception cref="StageException">The repository cannot be registered, or not every node reaches it.</exception>
@@ -80,7 +88,9 @@ internal sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoa
         if (mode is null)
             return ($"skipped: this Elasticsearch has no snapshot lifecycle management; schedule {Advice.Snapshot} instead", false);
 
-        var (text, isChanged) = await new SnapshotPolicies(client, goal).EnsureAsync(await present, cancellation);
+        var policies = new SnapshotPolicies(client, goal) { Consent = Consent };
+        var (text, isChanged) = await policies.EnsureAsync(await present, cancellation);
+        Unwritten = [.. policies.Unwritten.Values];
         return (mode == "RUNNING" ? text : $"{text}; SLM is {mode}: no scheduled snapshot is taken until POST /_slm/start", isChanged);
     }
 

@@ -37,6 +37,9 @@ internal sealed record RepositoryGoal(string Name, string Type, IReadOnlyDiction
 
     internal SnapshotSchedule Schedule { get; init; } = SnapshotPlan.Default.Primary;
 
+    /// <summary>The schedule before this deployment, or null if it is the same.</summary>
+    internal SnapshotSchedule? FormerSchedule { get; init; }
+
     /// <summary>The cluster is to have no second repository.</summary>
     internal bool IsTheOnlyOne { get; init; }
 

@@ -13,7 +13,7 @@ internal static class SnapshotExtensions
         public async Task<ClusterSnapshots> SnapshotsAsync(ClusterUse use, CancellationToken cancellation)
         {
             var goal = RepositoryGoal.For(cluster.Context.Settings, cluster.Infra);
-            return new(await cluster.ClientAsync(use, cancellation), goal, cluster.Context.Clock);
+            return await cluster.OpenAsync(goal with { FormerSchedule = cluster.Context.FormerSnapshotPlan?.Primary }, use, cancellation);
         }
 
         /// <summary>Returns the cluster's own repository, followed by its backup repository if there is one.</summary>
@@ -25,7 +25,11 @@ internal static class SnapshotExtensions
             var uuid = await cluster.Site.Store.ReadBootstrappedAsync(cancellation)
                 ?? throw new StageException($"{cluster.Infra.ClusterName} has not formed yet, so it has no snapshots.", Advice.Deploy);
             var goal = RepositoryGoal.ForBackup(cluster.Context.Settings, cluster.Infra, uuid)!;
-            return [own, new(await cluster.ClientAsync(use, cancellation), goal, cluster.Context.Clock)];
+            goal = goal with { FormerSchedule = cluster.Context.FormerSnapshotPlan?.Backup };
+            return [own, await cluster.OpenAsync(goal, use, cancellation)];
         }
+
+        private async Task<ClusterSnapshots> OpenAsync(RepositoryGoal goal, ClusterUse use, CancellationToken cancellation) =>
+            new(await cluster.ClientAsync(use, cancellation), goal, cluster.Context.Clock) { Consent = cluster.Context.Settings.Consent };
     }
 }

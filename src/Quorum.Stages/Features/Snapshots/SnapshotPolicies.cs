@@ -1,46 +1,33 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
+using Quorum.Features.Retentions;
 using Quorum.Infra.Config;
 
 namespace Quorum.Features.Snapshots;
 
-/// <summary>
-/// Manages the snapshot lifecycle policies of one repository. Frequent snapshots are kept for two days, nightly snapshots for up to five
-/// weeks, and monthly snapshots for longer.
-/// </summary>
+/// <summary>Writes the <see cref="OwnPolicies"/> of one repository, as far as <see cref="RetentionRule"/> and the user allow.</summary>
 internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoal goal)
 {
-    private const int FrequentRetentionDays = 2, MaxNightlyDays = 35;
+    private readonly OwnPolicies _own = new(goal.Name, goal.Schedule) { FormerSchedule = goal.FormerSchedule };
 
-    /// <summary>
-    /// A schedule that never fires. An obsolete policy gets it, so that the policy takes no more snapshots but still deletes its expired
-    /// ones.
-    /// </summary>
-    private const string NeverSchedule = "0 0 0 1 1 ? 2099";
+    /// <summary>Null if the run takes no consent, as in a restore.</summary>
+    public Consent? Consent { get; init; }
 
-    private static readonly string[] Kinds = ["frequent", "nightly", "monthly"];
-
-    private bool IsBackupRepository => goal.Name == RepositoryGoal.BackupName;
-
-    private SnapshotSchedule Schedule => goal.Schedule;
+    /// <summary>The governing changes that <see cref="EnsureAsync"/> has left out for lack of a consent, by their policies.</summary>
+    public Dictionary<string, GoverningChange> Unwritten { get; private set; } = [];
 
     /// <summary>Returns true if Quorum manages the snapshot lifecycle policy with this name.</summary>
     public static bool IsManagedByQuorum(string policy) =>
-        IdsOf(RepositoryGoal.DefaultName).Concat(IdsOf(RepositoryGoal.BackupName)).Contains(policy);
+        OwnPolicies.IdsOf(RepositoryGoal.DefaultName).Concat(OwnPolicies.IdsOf(RepositoryGoal.BackupName)).Contains(policy);
 
-    /// <summary>Returns the active policies, most frequent first. They start at different minutes, so that they seldom overlap.</summary>
-    public IEnumerable<SlmPolicyInfo> DesiredPolicies()
+    /// <summary>Returns the governing changes that a deployment of the wanted options would make to the cluster's policies.</summary>
+    public static async Task<List<GoverningChange>> ReviewAsync(
+        ElasticsearchClient client, SnapshotPlan former, SnapshotPlan wanted, CancellationToken cancellation)
     {
-        var (minute, hour) = IsBackupRepository ? (10, 2) : (5, 1);
-        var interval = Schedule.Period;
-        var frequentCron = interval.TotalHours < 1 ? $"0 {minute}/{interval.Minutes} * * * ?" : $"0 {minute} 0/{interval.Hours} * * ?";
-        if (!Schedule.IsNightly) yield return Policy("frequent", frequentCron, FrequentRetentionDays);
-
-        yield return Policy("nightly", $"0 30 {hour} * * ?", Math.Min(Schedule.Days, MaxNightlyDays)) with
-        {
-            MaxCount = RepositoryGoal.Nightly.MaxCount,
-        };
-        if (Schedule.Days > MaxNightlyDays) yield return Policy("monthly", $"0 45 {hour} 1 * ?", Schedule.Days) with { MinCount = 0 };
+        var existing = await client.SlmPoliciesAsync(cancellation);
+        var found = OwnPolicies.Between(former, wanted).Select(own => FindGoverningAsync(client, own, existing, cancellation));
+        return [.. (await Task.WhenAll(found)).SelectMany(changes => changes.Values)];
     }
 
     /// <summary>
@@ -50,39 +37,41 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// <returns>A description of the policies, and whether any policy was changed.</returns>
     public async Task<(string Text, bool IsChanged)> EnsureAsync(IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
-        var wanted = DesiredPolicies().ToList();
+        var governing = await FindGoverningAsync(client, _own, existing, cancellation);
+        Unwritten = governing.Where(change => Consent?.AllowsThisRun(change.Value.Name) != true).ToDictionary();
+
+        var wanted = _own.Active().ExceptBy(Unwritten.Keys, policy => policy.Id).ToList();
         var isChanged = false;
         foreach (var policy in wanted) isChanged |= await PutIfChangedAsync(policy, existing, cancellation);
 
-        foreach (var kind in Kinds.Where(kind => wanted.TrueForAll(policy => policy.Id != IdOf(kind))))
-            isChanged |= await RetireAsync(kind, existing, cancellation);
+        foreach (var policy in _own.Retired(existing).ExceptBy(Unwritten.Keys, policy => policy.Id))
+            isChanged |= await RetireAsync(policy, existing, cancellation);
 
         if (goal.IsTheOnlyOne) isChanged |= await TurnOffBackupsAsync(existing, cancellation);
 
         var failures = existing.IntersectBy(wanted.Select(policy => policy.Id), policy => policy.Id).Select(policy => policy.LastFailure);
         var failure = failures.OfType<string>().Take(isChanged ? 0 : 1).Select(message => $"last failure: {message}");
-        return (string.Join("; ", wanted.Select(Describe).Concat(failure)), isChanged);
+        var unwritten = Unwritten.Select(change => $"{change.Key} is not written without --allow {change.Value.Name}");
+        return (string.Join("; ", wanted.Select(Describe).Concat(unwritten).Concat(failure)), isChanged);
     }
 
-    private static IEnumerable<string> IdsOf(string repository) => Kinds.Select(kind => $"{repository}-{kind}");
+    /// <summary>Only a policy that has taken snapshots governs anything.</summary>
+    private static async Task<Dictionary<string, GoverningChange>> FindGoverningAsync(
+        ElasticsearchClient client, OwnPolicies own, IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
+    {
+        var changes = own.Governing(existing);
+        if (changes.Count == 0) return changes;
+
+        var snapshots = await client.SnapshotsByPolicyAsync(own.Repository, cancellation);
+        return changes.Where(change => snapshots.Contains(change.Key))
+            .ToDictionary(change => change.Key, change => change.Value with { Data = [.. snapshots[change.Key]] });
+    }
 
     private static string Describe(SlmPolicyInfo policy)
     {
         var counts = policy.MaxCount > 0 ? $" (but at least {policy.MinCount} and at most {policy.MaxCount} snapshots)" : "";
         return $"{policy.Id}, UTC cron schedule {policy.Schedule}, kept {policy.ExpireAfter}{counts}";
     }
-
-    private string IdOf(string kind) => $"{(IsBackupRepository ? RepositoryGoal.BackupName : RepositoryGoal.DefaultName)}-{kind}";
-
-    private SlmPolicyInfo Policy(string kind, string schedule, int days) => RepositoryGoal.Nightly with
-    {
-        Id = IdOf(kind),
-        Name = $"<{IdOf(kind)}-{{now/d}}>",
-        Schedule = schedule,
-        Repository = goal.Name,
-        ExpireAfter = $"{days}d",
-        MaxCount = 0,
-    };
 
     private async Task<bool> PutIfChangedAsync(SlmPolicyInfo wanted, IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
@@ -96,11 +85,9 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// Stops an obsolete policy from taking snapshots, and deletes the policy once its snapshots have expired. If the policy were deleted
     /// sooner, Elasticsearch would keep its snapshots forever.
     /// </summary>
-    private async Task<bool> RetireAsync(string kind, IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
+    private async Task<bool> RetireAsync(
+        SlmPolicyInfo disabledPolicy, IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
-        var disabledPolicy = Policy(kind, NeverSchedule, kind == "frequent" ? FrequentRetentionDays : Schedule.Days) with { MinCount = 0 };
-        if (existing.All(policy => policy.Id != disabledPolicy.Id)) return false;
-
         if (await client.SnapshotHeadsAsync(goal.Name, $"{disabledPolicy.Id}-*", cancellation).AnyAsync(cancellation))
             return await PutIfChangedAsync(disabledPolicy, existing, cancellation);
 
@@ -114,7 +101,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// </summary>
     private async Task<bool> TurnOffBackupsAsync(IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
-        var backupPolicyIds = IdsOf(RepositoryGoal.BackupName).Intersect(existing.Select(policy => policy.Id)).ToList();
+        var backupPolicyIds = OwnPolicies.IdsOf(RepositoryGoal.BackupName).Intersect(existing.Select(policy => policy.Id)).ToList();
         if (backupPolicyIds is []) return false;
 
         await client.DeleteRepositoryAsync(RepositoryGoal.BackupName, cancellation);

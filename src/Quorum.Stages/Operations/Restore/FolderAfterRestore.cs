@@ -1,6 +1,7 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Running;
 using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.Declarations.Governing;
 using Quorum.Features.History;
 using Quorum.Foundation;
 
@@ -21,6 +22,17 @@ internal sealed class FolderAfterRestore(RestoreSession session)
 
         var refusal = ClusterDeclarations.FindRefusal(run.Settings);
         return refusal is null ? null : new($"a file is refused:\n{refusal.What}", refusal.Remedy);
+    }
+
+    /// <returns>The text of a <see cref="RestoreBaseline"/>, or null if the folder is refused or governs no data.</returns>
+    public async Task<string?> ReadBaselineAsync()
+    {
+        if (Problem.OfRefused(() => _ = Run.Context.Desired.Declared) is not null) return null;
+
+        var declared = Run.Context.Desired.Declared;
+        return declared.Any(each => GoverningChanges.MayGovern(each.Id))
+            ? await RestoreBaseline.ReadAsync(session.Client, declared, ClusterDeclarations.HashOf(declared), Run.Cancellation)
+            : null;
     }
 
     public async Task<StageOutcome> ApplyAsync(StageOutcome outcome)
@@ -47,11 +59,7 @@ internal sealed class FolderAfterRestore(RestoreSession session)
     {
         try
         {
-            var guard = new RemovalGuard(Run.Context, confirm: null)
-            {
-                RerunCommand = Advice.Deploy,
-                RetentionBaseline = session.Record?.RetentionBaseline,
-            };
+            var guard = new RemovalGuard(Run.Context, confirm: null) { RerunCommand = Advice.Deploy };
             await guard.RequireForDefinitionsAsync(session.Cluster, Run.Cancellation);
         }
         catch (StageException behind) when (behind is not HeldBackException && behind.InnerException is null)
@@ -59,7 +67,11 @@ internal sealed class FolderAfterRestore(RestoreSession session)
             return outcome.Warn(behind.Message, behind.Remedy);
         }
 
-        return await new ClusterDeclarations(Run.Context).ApplyAsync(session.Cluster, outcome, Run.Progress, Run.Cancellation);
+        var baseline = new RestoreBaseline(session.Record?.RetentionBaseline, ClusterDeclarations.HashOf(Run.Context.Desired.Declared));
+        var declarations = new ClusterDeclarations(Run.Context) { Restore = baseline };
+        outcome = await declarations.ApplyAsync(session.Cluster, outcome, Run.Progress, Run.Cancellation);
+        if (declarations.DescribeWithheld([]) is { } withheld) session.Problems.Add(withheld);
+        return outcome;
     }
 
     /// <summary>After any other failure, the restore stays unfinished, so that running it again applies the folder.</summary>

@@ -4,7 +4,6 @@ using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
-using Quorum.Features.History;
 using Quorum.Features.Snapshots;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
@@ -195,10 +194,9 @@ internal sealed class RestoreSession
         var earlier = unfinished is not null && await retentions.MayBeHeldAsync() ? unfinished : null;
         var shutdowns = await Client.ShutdownsAsync(Cancellation);
         var indices = await Client.IndexSettingsAsync(Cancellation);
-        var guard = new RemovalGuard(Run.Context, confirm: null);
         return await retentions.AddToAsync(record, earlier) with
         {
-            RetentionBaseline = earlier?.RetentionBaseline ?? await guard.ReadRetentionBaselineAsync(Client, Cancellation),
+            RetentionBaseline = earlier?.RetentionBaseline ?? await new FolderAfterRestore(this).ReadBaselineAsync(),
             Undo = earlier?.Undo ?? record.Undo,
             Shutdowns = shutdowns?.Select(shutdown => shutdown.NodeId).ToArray(),
             NewestIndex = earlier?.NewestIndex ?? indices.Select(RestoreRecord.CreationOf).DefaultIfEmpty().Max(),

@@ -26,12 +26,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         string[] revertWarnings = facts.RevertNotice is null
             ? []
             : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RevertNotice}."];
-        var mayNeedConfirmation =
-            since is not null && facts.Removals.Any(removal => removal is { IsRetentionCut: true, SparesData: false });
-        var retentionNotice = Problem.Warning(
-            $"Deploy will need --confirm {Settings.ClusterName} if a shorter retention affects data that exists.",
-            Advice.Deploy.With("--confirm", Settings.ClusterName));
-        List<Problem> problems = mayNeedConfirmation ? [retentionNotice, .. facts.Problems] : [.. facts.Problems];
+        var problems = facts.Problems;
         var profileWarnings = GivenSettings.ProfileProblems(Settings)
             .Concat(RoleWarnings.Of(Settings.Infra.Slots))
             .Concat(new Update(Settings.Root).ReleaseWarnings());

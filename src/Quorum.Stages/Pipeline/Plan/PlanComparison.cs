@@ -6,6 +6,7 @@ using Quorum.Base.Stack.Costs;
 using Quorum.Base.Stack.Engines;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.History;
+using Quorum.Features.Snapshots;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Config;
@@ -41,6 +42,14 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         };
 
         var declared = checkout.Declarations.ChangesSince(_earlier.Declared, _earlier.Values);
+        var governing = checkout.Declarations.GoverningSince(_earlier.Values).ToList();
+        var ownPolicies = before.Outputs is null ? [] : OwnPolicies.Between(before.Outputs.SnapshotPlan, settings.Infra.Snapshots);
+        var ofSnapshots = ownPolicies.SelectMany(policies => policies.Governing().Values);
+        var problems = AllGuards.Problems(new(settings, before, currentPlan, stack, finalSettings)
+        {
+            MissingPinError = checkout.Image.MissingPinError,
+            ImageRetentions = checkout.Image.Source.Retentions,
+        });
         return new(infra, image, infra.RenderComparison(), roll, declared.Text)
         {
             Slots = before.PresentSlots,
@@ -55,6 +64,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Kibana = KibanaChange(currentPlan.KibanaTag),
             Removals =
             [
+                .. governing.Select(change => Removal.ForRetention(change.Summary, change.Id)),
                 .. before.Outputs is null ? [] : Removals.FindInStack(before.Graph, settings.Infra),
                 .. DefinitionRemovals(currentPlan)
             ],
@@ -62,11 +72,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             [
                 .. PlanEffect.If(_earlier.Release != QuorumRelease.Current, $"be the first deployment with Quorum {QuorumRelease.Current}"),
             ],
-            Problems = AllGuards.Problems(new(settings, before, currentPlan, stack, finalSettings)
-            {
-                MissingPinError = checkout.Image.MissingPinError,
-                ImageRetentions = checkout.Image.Source.Retentions,
-            }),
+            Problems = [.. RetentionGuard.Announce([.. governing, .. ofSnapshots]), .. problems],
             Notes = [.. declared.Notes, .. checkout.RestartNote(restarts is [] ? null : _earlierManifest)],
             ComparisonNote = ComparisonNote(),
             Differences = DifferencesTo(currentPlan),
@@ -84,10 +90,8 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
 
     private IEnumerable<Removal> DefinitionRemovals(KeptPlan currentPlan)
     {
-        var cuts = checkout.Declarations.RetentionCutsSince(_earlier.Values).Select(cut => new Removal(cut) { IsRetentionCut = true });
         var removedIds = (_earlier.Declared ?? []).Keys.Except((currentPlan.Declared ?? []).Keys);
-        return cuts.Concat(
-            removedIds.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
+        return removedIds.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id));
     }
 
     /// <summary>Returns the cluster's settings as they will be at the end of the deployment, without the slots that it removes.</summary>

@@ -69,7 +69,7 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
     {
         var losses = removals.Where(removal => removal.Verb is not (Removal.RemoveSlotVerb or "remove Kibana"))
             .Where(removal => !removal.AffectsAccess || removal.Verb == Removal.ReEnableVerb);
-        return Removal.Lines(losses.OrderByDescending(removal => removal.IsRetentionCut)) switch
+        return Removal.Lines(losses.OrderByDescending(removal => removal.IsOfARetention)) switch
         {
             [] => [],
             [var only] => [new(only)],

@@ -11,6 +11,7 @@ using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Images.Kibana;
 using Quorum.Features.Kibana;
+using Quorum.Features.Retentions;
 using Quorum.Features.Secrets;
 using Quorum.Features.Snapshots;
 using Quorum.Features.Status;
@@ -29,6 +30,7 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
 {
     private readonly GuardedRun _guarded = new(run) { RemovalGuard = removals };
     private readonly QuorumUsers _users = new(cluster, run.Progress);
+    private readonly List<GoverningChange> _withheldPolicies = [];
 
     public async Task<StageOutcome> RunAsync()
     {
@@ -148,6 +150,8 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
         {
             var setUp = new RepositorySetUp(snapshots, run.Context.Clock, isLocal: run.Settings.Cloud == CloudKind.Local);
             facts.Add(await setUp.RunAsync(run.Progress, run.Cancellation));
+            outcome = outcome.Warn(snapshots.Unwritten.Where(each => each.IsHold).Select(hold => hold.HoldWarning(run.Settings.Consent)));
+            _withheldPolicies.AddRange(snapshots.Unwritten.Where(each => !each.IsHold));
         }
 
         var bucket = await BackupCheck.ReadAsync(run.Context.Aws, run.Settings, cluster.Infra, run.Cancellation);
@@ -159,7 +163,9 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
     {
         outcome = await _users.RequireAsync(outcome, run.Cancellation);
         await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
-        return await _guarded.Declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
+        outcome = await _guarded.Declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
+        var withheld = _guarded.Declarations.DescribeWithheld(_withheldPolicies);
+        return withheld is null ? outcome : run.Context.Shortfalls.Add(outcome, withheld);
     }
 
     private async Task<ProvisionedCluster> RemoveLeavingSlotsAsync()

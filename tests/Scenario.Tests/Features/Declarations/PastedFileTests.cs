@@ -34,8 +34,8 @@ public sealed class PastedFileTests : LabScenario
     [InlineData(JvmOptionsFile, "8-13:-XX:+UseConcMarkSweepGC\n-XX:+PrintGCDetails", "would restart")]
     [InlineData(JvmOptionsFile, "-XX:+UseConcMarkSweepGC\n-XX:+IgnoreUnrecognizedVMOptions", "would restart")]
     [InlineData("cluster/roles/ops.yml", "elasticsearch: {cluster: [monitor]}", "role ops")]
-    [InlineData(SlmPolicyFile, $"{Schedule}\nretention: {{expire_after: 30d}}", "would set a retention in the new snapshot policy own")]
-    [InlineData("cluster/component-templates/a.yml", "template: {lifecycle: {data_retention: 7d}}", "would set a retention in the new")]
+    [InlineData(SlmPolicyFile, $"{Schedule}\nretention: {{expire_after: 30d}}", "create snapshot policy own")]
+    [InlineData("cluster/component-templates/a.yml", "template: {lifecycle: {data_retention: 7d}}", "create component template a")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task File_ThatCanWork_PassesThePlan(string file, string text, string expectedText)
     {

@@ -1,5 +1,7 @@
 using Quorum.Features.Snapshots;
 using Quorum.Infra.Config;
+using Quorum.Scenarios.Operations.Restore;
+
 using static Quorum.Scenarios.Features.Snapshots.BackedUpCluster;
 
 namespace Quorum.Scenarios.Features.Snapshots;
@@ -33,7 +35,7 @@ public sealed class SnapshotSettingsTests : LabScenario
         var plan = await Lab.MustAsync("Plan");
         Assert.Contains("shorten the retention of snapshots: 90 → 14 days", plan.Output, StringComparison.Ordinal);
 
-        await Lab.MustAsync($"Deploy --confirm {Lab.ClusterName}");
+        await Lab.RunPrintedAsync(await Lab.RunAsync("Deploy"), "--allow slm-quorum-");
         Assert.Equal(["quorum-frequent", "quorum-nightly"], await Lab.PoliciesAsync());
         await Lab.AdvanceDaysAsync(4);
         await Lab.MustAsync("Deploy");
@@ -78,7 +80,7 @@ public sealed class SnapshotSettingsTests : LabScenario
             var policies = new SnapshotPolicies(client, goal);
             await policies.EnsureAsync([], default);
 
-            var id = policies.DesiredPolicies().First().Id;
+            var id = new OwnPolicies(name, goal.Schedule).Active().First().Id;
             var first = await NextRunAsync(id);
             await Lab.AdvanceTimeAsync(first - Lab.Clock.Now);
 

@@ -81,6 +81,10 @@ internal sealed record ClusterSettings(
     /// </summary>
     internal string? Explicit(string name) => Layers.Find(name)?.Value;
 
+    /// <summary>Returns what <see cref="Explicit(string)"/> will be once the persistent value is replaced, or removed by a null.</summary>
+    internal string? ExplicitWith(string name, string? persistent) =>
+        Transient.GetValueOrDefault(name) ?? persistent ?? Node?.Settings.GetValueOrDefault(name);
+
     /// <summary>While the node is not known, a reported default that is not the built-in one must be a node's own value.</summary>
     internal string? Explicit(string name, string builtIn)
     {

@@ -4,8 +4,10 @@ using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations.Governing;
 using Quorum.Features.Images;
 using Quorum.Features.Images.Config;
+using Quorum.Features.Retentions;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
@@ -27,11 +29,14 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     public IReadOnlyList<Change> AppliedBeforeTheRoll => Deployer.AppliedBeforeTheRoll;
 
+    /// <inheritdoc cref="DeclarationsDeployer.Restore"/>
+    public RestoreBaseline? Restore { get; init; }
+
     private DeclarationsPlanner Planner => new(context.Settings, _declared, Image);
 
     private Lazy<NodeImage> Image => new(() => context.ImageSource.NodeImage);
 
-    private DeclarationsDeployer Deployer => field ??= new(context, _declared);
+    private DeclarationsDeployer Deployer => field ??= new(context, _declared) { Restore = Restore };
 
     public static IReadOnlyList<Definition> Read(QuorumSettings settings)
     {
@@ -46,9 +51,9 @@ internal sealed class ClusterDeclarations(StageContext context)
     public bool DiffersFrom(Dictionary<string, string>? earlierHashes) =>
         !DeclarationsHistory.HashesOf(_declared).ToHashSet().SetEquals(earlierHashes ?? []);
 
-    /// <inheritdoc cref="DeclarationsHistory.RetentionCuts"/>
-    public IEnumerable<string> RetentionCutsSince(Dictionary<string, string>? earlierValues) =>
-        earlierValues is null ? [] : DeclarationsHistory.RetentionCuts(_declared, earlierValues);
+    /// <inheritdoc cref="DeclarationsHistory.Governing"/>
+    public IEnumerable<GoverningChange> GoverningSince(Dictionary<string, string>? earlierValues) =>
+        earlierValues is null ? [] : DeclarationsHistory.Governing(_declared, earlierValues);
 
     /// <summary>Describes how <c>cluster/</c> has changed since an earlier plan, followed by any warnings about its files.</summary>
     public DeclaredPlan ChangesSince(Dictionary<string, string>? earlierHashes, Dictionary<string, string>? earlierValues = null)
@@ -172,6 +177,9 @@ internal sealed class ClusterDeclarations(StageContext context)
         return await StepFailedException.WrapFailureAsync(
             "the permissions of the API keys could not be checked or updated", reconcilingKeys);
     }
+
+    /// <inheritdoc cref="DeclarationsDeployer.DescribeWithheld"/>
+    public Problem? DescribeWithheld(IReadOnlyList<GoverningChange> snapshotPolicies) => Deployer.DescribeWithheld(snapshotPolicies);
 
     /// <summary>Returns a hash of all definitions. Checkouts with the same hash declare the same definitions.</summary>
     public static string HashOf(IEnumerable<Definition> declared) =>

@@ -3,8 +3,10 @@ using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations.Governing;
 using Quorum.Features.Declarations.Simulation;
 using Quorum.Features.Logins;
+using Quorum.Features.Retentions;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Deploying;
@@ -17,8 +19,12 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     // Changes applied before the roll are kept here, so that they can be reported together with the later changes.
     private readonly List<Change> _appliedBeforeRoll = [];
     private AccountKeys? _keys;
+    private ReviewedChanges? _reviewed;
 
     public IReadOnlyList<Change> AppliedBeforeTheRoll => _appliedBeforeRoll;
+
+    /// <summary>Decides about the governing changes in a restore. Null in a deployment, where the user's consent does.</summary>
+    public RestoreBaseline? Restore { get; init; }
 
     /// <summary>
     /// Validates the changes from <c>cluster/</c> on the running nodes before the roll. Ignores errors that this deployment may fix.
@@ -112,6 +118,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         set ??= new([], []);
         await RecordMissingFilesAsync(cluster, set, cancellation);
 
+        var reviewed = await ReviewAsync(cluster, set, cancellation);
+        set = reviewed.Set;
+
         var planned = set.Changes;
         IEnumerable<string> warnings = [];
         if (set.ChangesCluster)
@@ -122,7 +131,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
 
         var done = set.Changes.Where(change => change.ChangesCluster).ToList();
-        await RecordAsync(planned, done, deferred: [], cancellation);
+        await RecordAsync(planned, done, reviewed.Withheld, cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
         return WithChanges(
             outcome, set with { Changes = [.. _appliedBeforeRoll, .. set.Changes] }, [.. _appliedBeforeRoll, .. done], warnings);
@@ -144,15 +153,36 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         ];
         var deferred = set.DeferredBy(refusals.Select(refusal => refusal.Id));
 
-        var immediateChanges = set with { Changes = [.. set.Changes.Except(deferred)] };
+        var reviewed = await ReviewAsync(cluster, set with { Changes = [.. set.Changes.Except(deferred)] }, cancellation);
+        var immediateChanges = reviewed.Set;
         var applier = await ApplierAsync(cluster, cancellation);
         if (immediateChanges.ChangesCluster) await applier.ApplyAsync(immediateChanges, cancellation);
 
         var done = immediateChanges.Changes.Where(change => change.ChangesCluster).Except(applier.NotRemoved).ToList();
-        await RecordAsync(set.Changes, done, deferred, cancellation);
+        await RecordAsync(set.Changes, done, [.. deferred, .. reviewed.Withheld], cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
-        return Describe([.. _appliedBeforeRoll, .. done], deferred);
+        var messages = Describe([.. _appliedBeforeRoll, .. done], deferred);
+        return DescribeWithheld([]) is { } withheld ? [.. messages, withheld.What] : messages;
+    }
+
+    /// <summary>Returns the error for the writes that lacked a consent, or null. Its one command allows them all.</summary>
+    /// <param name="snapshotPolicies">The changes of Quorum's own snapshot policies that this run has also withheld.</param>
+    public Problem? DescribeWithheld(IReadOnlyList<GoverningChange> snapshotPolicies)
+    {
+        var withheld = _reviewed?.Withheld.Select(change => change.Id.DisplayName).ToList() ?? [];
+        return GoverningChange.Refusal(
+            withheld is [] ? "Not every change was made" : $"{Title} was applied without {Words.List(withheld)}",
+            [.. _reviewed?.Governing[Ruling.Withhold] ?? [], .. snapshotPolicies],
+            context.Settings.Consent,
+            Restore is null ? Advice.Rerun : Advice.Deploy);
+    }
+
+    private async Task<ReviewedChanges> ReviewAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
+    {
+        var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var review = new RetentionReview(client, declared, context.Settings.Consent, cancellation);
+        return _reviewed = await review.RunAsync(set, Restore is null ? review.ByConsent : Restore.Decide);
     }
 
     private Task RecordAsync(IEnumerable<Change> planned, List<Change> done, IEnumerable<Change> deferred, CancellationToken cancellation)

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Governing;
+using Quorum.Features.Retentions;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Deploying;
@@ -46,15 +48,18 @@ internal static class DeclarationsHistory
         }
     }
 
-    /// <summary>Returns a line for each retention period that is shorter than in the earlier plan.</summary>
-    public static IEnumerable<string> RetentionCuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
+    /// <summary>Returns the changes since the earlier plan that may need a consent. Only the cluster shows whether they do.</summary>
+    public static IEnumerable<GoverningChange> Governing(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
     {
-        return
+        var changes =
             from definition in declared
             let after = FlatDefinition.Of(definition)
             let before = FillMaskedValues(ValuesByPath($"{definition.Id}", earlierValues), after)
-            from cut in Retention.DescribeReductions(definition.Id, before.Count == 0 ? null : before, after.Values)
-            select cut;
+
+            // Data seldom names a policy before the policy exists.
+            where before.Count > 0 || definition.Id.Kind != Kind.Ilm
+            select GoverningChanges.Of(definition.Id, before, after.Values);
+        return changes.OfType<GoverningChange>();
     }
 
     /// <summary>Rebuilds the declared definitions as an earlier plan had them, well enough to compare their retentions.</summary>

@@ -3,8 +3,10 @@ using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Input.Settings;
 using Quorum.Features.Declarations.Fit;
+using Quorum.Features.Declarations.Governing;
 using Quorum.Features.Declarations.Simulation;
 using Quorum.Features.Images.Config;
+using Quorum.Features.Retentions;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
@@ -40,7 +42,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
                 "not compared: the synonym sets in Elasticsearch may differ from those in cluster/. "
                 + "Quorum's Elasticsearch user cannot read them until the next Deploy updates its role");
 
-        var changeSet = ValidatedChanges(content);
+        var (changeSet, governing) = await ReviewAsync(cluster, ValidatedChanges(content), notCompared, cancellation);
         var (refusals, whySkipped) = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
         if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
 
@@ -48,6 +50,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         return new([.. changeSet.Lines()], [.. Warnings(content), .. simulationWarnings], changeSet.ChangesCluster)
         {
             SkippedChecks = notCompared,
+            Governing = governing,
             UnfixedDifferences = [.. changeSet.Changes.Where(change => !change.ChangesCluster)],
         };
     }
@@ -84,6 +87,22 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         catch (Exception failure) when (failure.IsClusterFailure)
         {
             return (null, failure.Message);
+        }
+    }
+
+    private async Task<(ChangeSet Set, List<GoverningChange> Governing)> ReviewAsync(
+        ProvisionedCluster cluster, ChangeSet set, List<string> notCompared, CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var reviewed = await new RetentionReview(client, declared, settings.Consent, cancellation).PreviewAsync(set);
+            return (reviewed.Set, [.. reviewed.Governing[Ruling.Write]]);
+        }
+        catch (ElasticsearchException failure)
+        {
+            notCompared.Add($"not compared: the retentions of existing data, which Deploy checks before it writes them: {failure.Message}");
+            return (set, []);
         }
     }
 

@@ -1,3 +1,4 @@
+using Quorum.Features.Retentions;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Deploying;
@@ -12,6 +13,9 @@ internal sealed record DeclaredPlan(IReadOnlyList<string> Lines, IReadOnlyList<P
 
     /// <summary>The differences that Deploy would leave and warn of, such as a disabled user. They are among the lines.</summary>
     public IReadOnlyList<Change> UnfixedDifferences { get; init; } = [];
+
+    /// <summary>The changes that need a consent, because they could delete existing data sooner.</summary>
+    public IReadOnlyList<GoverningChange> Governing { get; init; } = [];
 
     public string Text => string.Concat(Lines.Concat(SkippedAndWarnings).Select(line => $"{line}\n"));
 

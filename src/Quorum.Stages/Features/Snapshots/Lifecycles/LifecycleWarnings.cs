@@ -15,9 +15,9 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
         let names = string.Join(',', batch.Split(',').Select(Uri.EscapeDataString))
         select (Remedy)$"{purpose}: {Superuser.Curl("POST", $"/{names}/_ilm/remove")}");
 
-    /// <param name="policies">What each policy would do, such as "logs deletes after 7d instead of 90d".</param>
+    /// <param name="policies">How each policy has changed, such as "logs (delete.min_age 90d → 7d)".</param>
     public static Problem KeptStopped(string policies) => new(
-        $"ILM is stopped, and no index rolls over, because a restored global state would delete live indices sooner: {policies}",
+        $"ILM is stopped, and no index rolls over, because a restored global state could delete live indices sooner: {policies}",
         $"correct each policy: declare it in cluster/ilm and run {Advice.Deploy}, or store it again as you did before\n"
             + $"when the retentions are right, start ILM: {Superuser.Curl("POST", "/_ilm/start")}");
 

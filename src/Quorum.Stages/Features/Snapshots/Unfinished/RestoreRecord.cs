@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Running;
+using Quorum.Features.Retentions;
 
 namespace Quorum.Features.Snapshots.Unfinished;
 
@@ -58,7 +59,7 @@ internal sealed record RestoreRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, JsonObject>? SnapshotPolicies { get; init; }
 
-    /// <summary>Says which retentions of <c>cluster/</c> were in effect before the global state was restored. Null if unknown.</summary>
+    /// <summary>Says which changes of <c>cluster/</c> needed a consent before the global state was restored. Null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RetentionBaseline { get; init; }
 
@@ -161,10 +162,11 @@ internal sealed record RestoreRecord(
         };
         Func<RestoreRecord, RestoreRecord>[] additions =
         [
-            record => record with { Retentions = Retentions },
+            record => record with { Retentions = Retentions is null ? null : new FormerPolicies(Retentions).WithoutValues },
             record => record with { SnapshotPolicies = SnapshotPolicies },
             record => record with { RetentionBaseline = RetentionBaseline },
             record => record with { EnabledUsers = EnabledUsers },
+            record => record with { Retentions = Retentions },
             record => record with { WorkingKeys = WorkingKeys },
             record => record with { Indices = Indices },
             record => record with { DefinitionsInUse = DefinitionsInUse },

@@ -1,8 +1,8 @@
-using System.Buffers.Text;
-using System.Security.Cryptography;
-using System.Text;
+using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Declarations;
+using Quorum.Features.Retentions;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Features.Snapshots.Unfinished;
@@ -16,11 +16,6 @@ namespace Quorum.Operations.Restore.Lifecycles;
 /// </summary>
 internal sealed class LiveRetentions(RestoreSession session)
 {
-    /// <summary>
-    /// The record lists each policy as a hash of its name, followed by its retention. That leaves room for about 300 policies in SSM.
-    /// </summary>
-    private const int HashLength = 6;
-
     private ElasticsearchClient Client => session.Client;
 
     private CancellationToken Cancellation => session.Run.Cancellation;
@@ -77,7 +72,7 @@ internal sealed class LiveRetentions(RestoreSession session)
     {
         if (record?.Retentions is null) return [];
 
-        var former = record.Retentions.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToLookup(entry => entry[..HashLength]);
+        var former = new FormerPolicies(record.Retentions);
         var restoredNames = restored.Select(IndexNameVariants.OriginalName).ToHashSet();
         var shortened = (await ReadLiveIndicesAsync()).FindAll(index => ExistedBefore(index) && IsShortened(index));
         if (shortened is [])
@@ -87,7 +82,7 @@ internal sealed class LiveRetentions(RestoreSession session)
         }
 
         foreach (var policy in shortened.GroupBy(Describe, index => index.Name))
-            session.Run.Output.Say($"The ILM policy {policy.Key}, and manages {RestoreSelection.Listed(policy)}");
+            session.Run.Output.Say($"The ILM policy {policy.Key} has changed, and manages {RestoreSelection.Listed(policy)}");
 
         var policies = RestoreSelection.Listed(shortened.Select(Describe));
         await Hold.SaveFormerModeAsync(LifecycleHold.KeptStoppedPrefix + policies);
@@ -97,26 +92,23 @@ internal sealed class LiveRetentions(RestoreSession session)
         bool ExistedBefore(HeldIndex index) =>
             record.ExistedBefore(index.Index) && !restoredNames.Contains(IndexNameVariants.OriginalName(index.Name));
 
-        string? FormerOf(HeldIndex index) => former[HashOf(index)].FirstOrDefault()?[HashLength..];
+        RetentionTerms FormerOf(HeldIndex index) => former.TermsOf(index.Mark.Policy!, TermsOf(index));
 
-        bool IsShortened(HeldIndex index) =>
-            LifecycleRule.ParseDuration(RetentionOf(index)) < (LifecycleRule.ParseDuration(FormerOf(index)) ?? TimeSpan.MaxValue);
+        bool IsShortened(HeldIndex index) => !RetentionRule.Default.IsHarmless(FormerOf(index), TermsOf(index));
 
         string Describe(HeldIndex index) =>
-            $"{index.Mark.Policy} deletes after {RetentionOf(index)}{(FormerOf(index) is { } before ? $" instead of {before}" : "")}";
+            $"{index.Mark.Policy} ({string.Join(", ", RetentionRule.Differences(FormerOf(index), TermsOf(index)))})";
     }
 
     private static string FormerModeOf(RestoreRecord? record) => record?.Placement.GetValueOrDefault(LifecycleHold.FormerModeSetting) ?? "";
 
-    private static string? RetentionOf(HeldIndex index) => LifecycleRule.RetentionOf(index.Phases);
-
-    private static string HashOf(HeldIndex index) =>
-        Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(index.Mark.Policy!)))[..HashLength];
+    private static RetentionTerms TermsOf(HeldIndex index) =>
+        RetentionTerms.OfLifecyclePolicy(JsonTree.Flatten(new JsonObject { ["policy.phases"] = index.Phases?.DeepClone() }));
 
     private async Task<string> ReadRetentionsAsync()
     {
-        var expiring = (await ReadLiveIndicesAsync()).Where(index => RetentionOf(index) is not null);
-        return string.Join(' ', expiring.Select(index => HashOf(index) + RetentionOf(index)).Distinct());
+        var expiring = (await ReadLiveIndicesAsync()).Where(index => TermsOf(index).Fields.Count > 0);
+        return string.Join(' ', expiring.Select(index => FormerPolicies.EntryOf(index.Mark.Policy!, TermsOf(index))).Distinct());
     }
 
     /// <summary>Reads the team's indices that have a policy. Restored indices are left to <see cref="RestoredLifecycles"/>.</summary>

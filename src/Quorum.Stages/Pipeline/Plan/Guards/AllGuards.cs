@@ -19,6 +19,7 @@ internal static class AllGuards
         // which lets a CI job renew expiring certificates without deploying.
         Guard.Of(
             "history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Evaluate, HistoryGuards.PrintRemovals),
+        Guard.Of("retention", Build | Provision | Rolling, RetentionGuard.ReadAsync, RetentionGuard.Evaluate, RetentionGuard.PrintApproved),
         Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Evaluate, VersionGuards.AddNote) with
         {
             CheckOffline = earlier => VersionGuards.Evaluate(earlier.VersionStep) is { } step

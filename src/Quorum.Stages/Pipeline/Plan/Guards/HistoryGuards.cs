@@ -8,7 +8,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Pipeline.Plan.Guards;
 
-/// <summary>Keeps a deployment from undoing the work of other runs, and from shortening a retention unasked.</summary>
+/// <summary>Keeps a deployment from undoing the work of other runs.</summary>
 internal static class HistoryGuards
 {
     public static async Task<ForeignChangeFacts?> ReadChangesAsync(GuardedRun run)
@@ -16,16 +16,10 @@ internal static class HistoryGuards
         if (run.RemovalGuard is not { } guard) return null;
 
         var onlyTheStack = run.Stage == GuardPoint.Provision;
-        var changes = await guard.ReadChangesAsync(run.Cancellation, onlyTheStack);
-        var cuts = await guard.ReadRetentionCutsAsync(run.Cancellation, onlyTheStack);
-
-        // A plan does not fail for retention cuts alone, because it would block a pull request that is right.
-        return run.Stage is null && guard.Policy.Refusal(changes) is null
-            ? new(guard.Policy, changes, guard.Policy.ConfirmationNotice(cuts))
-            : new(guard.Policy, [.. changes, .. guard.Policy.PartsFor(cuts)]);
+        return new(guard.Policy, await guard.ReadChangesAsync(run.Cancellation, onlyTheStack));
     }
 
-    public static Problem? Evaluate(ForeignChangeFacts foreign) => Problem.Of(foreign.Policy.Refusal(foreign.Changes)) ?? foreign.Notice;
+    public static Problem? Evaluate(ForeignChangeFacts foreign) => Problem.Of(foreign.Policy.Refusal(foreign.Changes));
 
     public static void PrintRemovals(GuardedRun run, ForeignChangeFacts foreign) => run.RemovalGuard!.PrintRemovals(foreign.Changes);
 
@@ -72,7 +66,7 @@ internal static class HistoryGuards
         new[] { Advice.ProvisionInfra, Advice.RollService }.Any(
             stage => UnfinishedWorkRules.HandlingOf(stage, earlier) == WorkHandling.IsRefused);
 
-    internal sealed record ForeignChangeFacts(RemovalPolicy Policy, List<ForeignChanges> Changes, Problem? Notice = null);
+    internal sealed record ForeignChangeFacts(RemovalPolicy Policy, List<ForeignChanges> Changes);
 
     internal sealed record ReleaseFacts(Deployed Deployed, QuorumSettings Settings);
 

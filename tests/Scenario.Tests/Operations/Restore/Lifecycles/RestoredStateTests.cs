@@ -33,8 +33,8 @@ public sealed class RestoredStateTests : LifecycleScenario
         var run = await Lab.RunAsync(Restore);
 
         Assert.False(run.Succeeded, run.Output);
-        Assert.Matches("trail deletes after 7d instead of 90d", run.Output);
-        Assert.Matches("ILM is stopped.*trail deletes after 7d", (await Lab.MustAsync(Restore)).Output);
+        Assert.Contains("trail (delete.min_age 90d → 7d)", run.Output);
+        Assert.Matches("ILM is stopped.*trail .delete.min_age 90d → 7d", (await Lab.MustAsync(Restore)).Output);
         await Lab.MustAsync("RestoreData --restore-indices spare --restore-prefix copy-");
         await Lab.SendAsync("DELETE", "/spare");
         Lab.CopySnapshots("earlier");
@@ -43,7 +43,7 @@ public sealed class RestoredStateTests : LifecycleScenario
         Assert.DoesNotContain("RUNNING", await Lab.SendAsync("GET", "/_cluster/settings"));
 
         var status = await Lab.MustAsync("Status");
-        Assert.Matches("warning: ILM is stopped.*trail deletes after 7d", status.Output);
+        Assert.Matches("warning: ILM is stopped.*trail .delete.min_age 90d → 7d", status.Output);
         Assert.DoesNotContain("finish it with", status.Output);
         await Ilm.PutPolicyAsync("trail", Ilm.DeletePhase("90d"));
         await Lab.RunPrintedAsync(status, "/_ilm/start");
@@ -70,7 +70,7 @@ public sealed class RestoredStateTests : LifecycleScenario
 
         var run = await Lab.RunAsync(Restore);
 
-        Assert.Contains("trail deletes after 7d instead of 90d", run.Output);
+        Assert.Contains("trail (delete.min_age 90d → 7d)", run.Output);
         Assert.DoesNotContain("rather-long-name", run.Output);
         Assert.Equal(("STOPPED", Ilm.Documents), (await Ilm.ModeAsync(), await Lab.CountAsync("trail")));
     }
@@ -84,7 +84,7 @@ public sealed class RestoredStateTests : LifecycleScenario
 
         var run = await Lab.RunAsync($"{Restore} --restore-snapshot {snapshot}");
 
-        Assert.Contains("trail deletes after 7d instead of 90d", run.Output);
+        Assert.Contains("trail (delete.min_age 90d → 7d)", run.Output);
         Assert.Equal("STOPPED", await Ilm.ModeAsync());
     }
 
@@ -96,7 +96,21 @@ public sealed class RestoredStateTests : LifecycleScenario
         var run = await Lab.RunAsync(Restore);
 
         Assert.False(run.Succeeded, run.Output);
-        Assert.Contains("trail deletes after 7d instead of 90d", run.Output);
+        Assert.Contains("trail (delete.min_age 90d → 7d)", run.Output);
+        await Lab.UntilAsync(async () => await Ilm.ModeAsync() == "STOPPED");
+    }
+
+    [Fact]
+    public async Task OlderPolicy_ThatOnlyLacksTheWaitForASnapshot_AlsoKeepsIlmStopped()
+    {
+        await SnapshotLongRetentionAsync(today: "365d", declared: null);
+        const string actions = """{"wait_for_snapshot":{"policy":"quorum-nightly"},"delete":{}}""";
+        await Ilm.PutPolicyAsync("trail", $$""" "delete":{"min_age":"365d","actions":{{actions}} } """);
+
+        var run = await Lab.RunAsync(Restore);
+
+        Assert.False(run.Succeeded, run.Output);
+        Assert.Contains("delete.wait_for_snapshot.policy quorum-nightly → (none)", run.Output);
         await Lab.UntilAsync(async () => await Ilm.ModeAsync() == "STOPPED");
     }
 
@@ -191,18 +205,18 @@ public sealed class RestoredStateTests : LifecycleScenario
     }
 
     [Fact]
-    public async Task DeclaredRetention_ShorterThanBeforeTheRestore_IsSkippedUntilADeploymentConfirmsIt()
+    public async Task DeclaredRetention_ShorterThanBeforeTheRestore_IsSkippedUntilADeploymentNamesIt()
     {
-        await SnapshotLongRetentionAsync(today: "90d", declared: "360s");
+        await SnapshotLongRetentionAsync(today: "90d", declared: "6d");
 
         var run = await Lab.RunAsync($"{Restore} --confirm {Lab.ClusterName}");
 
         Assert.False(run.Succeeded, run.Output);
-        Assert.Matches("(?s)cluster/ was not applied.*360s", run.Output);
+        Assert.Matches("(?s)cluster/ was applied without lifecycle policy trail.*6d", run.Output);
         Assert.Contains("365d", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
         Assert.Equal("RUNNING", await Ilm.ModeAsync());
-        await Lab.RunPrintedAsync(run, "Deploy --confirm");
-        Assert.Contains("360s", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
+        await Lab.RunPrintedAsync(run, "Deploy --allow ilm-trail-");
+        Assert.Contains("6d", await Lab.SendAsync("GET", "/_ilm/policy/trail"));
     }
 
     [Fact]
@@ -219,13 +233,13 @@ public sealed class RestoredStateTests : LifecycleScenario
         Assert.Equal([nodes[1]], records.Select(record => $"{record!["node_id"]}"));
     }
 
-    private async Task SnapshotLongRetentionAsync(string today, string declared)
+    private async Task SnapshotLongRetentionAsync(string today, string? declared)
     {
         await Ilm.PutPolicyAsync("trail", Ilm.DeletePhase("365d"));
         await Lab.SendAsync("PUT", "/trail", """{"settings":{"lifecycle.name":"trail"}}""");
         await Lab.MustAsync("Snapshot");
         await Ilm.PutPolicyAsync("trail", Ilm.DeletePhase(today));
-        Lab.Copy.Write("cluster/ilm/trail.json", Ilm.Policy(Ilm.DeletePhase(declared)));
+        if (declared is not null) Lab.Copy.Write("cluster/ilm/trail.json", Ilm.Policy(Ilm.DeletePhase(declared)));
     }
 
     /// <summary>Creates an index and a policy of the same name. The snapshot has 7 days as the retention, and the cluster has 90.</summary>

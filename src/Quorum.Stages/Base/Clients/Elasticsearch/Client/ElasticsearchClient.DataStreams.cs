@@ -24,16 +24,21 @@ internal sealed partial class ElasticsearchClient
         return tasks.Any(task => $"{task!["description"]}".Contains($"index[{index}]", StringComparison.Ordinal));
     }
 
+    /// <summary>Returns each data stream as the cluster state has it, with its lifecycle and its options.</summary>
+    internal async Task<JsonObject> StreamStatesAsync(CancellationToken cancellation)
+    {
+        var state = await GetAsync<JsonObject>("/_cluster/state/metadata?filter_path=metadata.data_stream", cancellation);
+        return state["metadata"]?["data_stream"]?["data_stream"] as JsonObject ?? [];
+    }
+
     /// <summary>
     /// Returns each data stream that has the data stream lifecycle enabled, with its retention period if one is set. A failure store has a
     /// lifecycle of its own, which is on by default, and is listed as <c>STREAM::failures</c>.
     /// </summary>
     internal async Task<Dictionary<string, string?>> StreamRetentionsAsync(CancellationToken cancellation)
     {
-        var state = await GetAsync<JsonObject>("/_cluster/state/metadata?filter_path=metadata.data_stream", cancellation);
-
         var retentions = new Dictionary<string, string?>();
-        foreach (var (name, stream) in state["metadata"]?["data_stream"]?["data_stream"] as JsonObject ?? [])
+        foreach (var (name, stream) in await StreamStatesAsync(cancellation))
         {
             if (stream!["lifecycle"] is { } lifecycle && $"{lifecycle["enabled"]}" != "false")
                 retentions[name] = lifecycle["data_retention"]?.ToString();

@@ -44,6 +44,14 @@ internal sealed partial class ElasticsearchClient
         return [.. listed.Select(each => InfoOf(repository, each)).Reverse()];
     }
 
+    /// <summary>Lists the names of the snapshots by the policy that took them. A repository that is not registered has none.</summary>
+    internal async Task<ILookup<string?, string>> SnapshotsByPolicyAsync(string repository, CancellationToken cancellation)
+    {
+        var isRegistered = (await RepositoriesAsync(cancellation)).Any(each => each.Name == repository);
+        var snapshots = isRegistered ? await SnapshotSummariesSinceAsync(repository, DateTimeOffset.UnixEpoch, cancellation) : [];
+        return snapshots.ToLookup(snapshot => snapshot.Policy, snapshot => snapshot.Snapshot);
+    }
+
     /// <summary>
     /// Lists the names of the finished snapshots. This reads only the repository's index, so it includes the snapshots that cannot be read,
     /// which the paged listings omit.
