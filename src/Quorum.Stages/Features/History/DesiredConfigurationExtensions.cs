@@ -30,7 +30,7 @@ internal static class DesiredConfigurationExtensions
         /// <summary>Returns the stored secure settings that a deployment keeps off the nodes, because they were rolled back.</summary>
         public async Task<Dictionary<string, long>> WithheldSecretsAsync(CancellationToken cancellation)
         {
-            var rejected = (await context.Deployed.ReadAsync(cancellation)).SecretsToWithhold(context.Settings);
+            var rejected = (await context.Deployed.ReadAsync(cancellation)).SecretsToWithhold();
             return rejected.Count == 0 ? [] : rejected.Intersect(await context.SecretVersionsAsync(cancellation)).ToDictionary();
         }
     }

@@ -52,7 +52,6 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
         var verdict = ForLastRollback(facts, reapplied);
         if (verdict.BlocksNodeUpdates || deployed.Rejections.SkipLast(1).Any(IsReapplied)) return verdict with { BlocksNodeUpdates = true };
 
-        // A correction brings back the other rejected changes, but no secure setting.
         return verdict with { ReappliedChanges = Lines(reapplied) };
 
         bool IsReapplied(Rejection earlier) => facts.ChangesOf(earlier) is [_, ..] changes
@@ -101,14 +100,13 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
         }
 
         var rejectedSecrets = deployed.RejectedSecrets?.ToList() ?? [];
-        var secrets = Manifest.Empty.ChangesTo(Manifest.OfSecrets(rejectedSecrets.Intersect(facts.StoredSecrets)));
         var otherChanges = NewChanges(facts, rejection).ExceptBy(reapplied.Select(change => change.Item), change => change.Item);
-        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, Lines(reapplied.Concat(secrets)), Lines(otherChanges));
+        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, Lines(reapplied), Lines(otherChanges));
         if (changes is not []) return verdict with { BlocksNodeUpdates = HasNoCorrection(facts, changes, reapplied) };
 
         // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
         // secure setting, a different image, or a different Quorum release.
-        if (rejection.IsOfSecretsOnly || secrets.Count < rejectedSecrets.Count) return verdict with { BlocksNodeUpdates = false };
+        if (rejection.IsOfSecretsOnly || rejectedSecrets.Except(facts.StoredSecrets).Any()) return verdict with { BlocksNodeUpdates = false };
         if (bad.Release == good?.Release) return verdict with { BlocksNodeUpdates = contentHash == bad.Content };
         return bad.Release == QuorumRelease.Current
             ? verdict with { ReappliedChanges = [$"the update to Quorum {bad.Release}"] }

@@ -56,11 +56,18 @@ public sealed class RolledBackSecretTests : IncidentScenario
     }
 
     [Fact]
-    public async Task Allow_OfTheRolledBackChanges_BringsItBackForGood()
+    public async Task Allow_OfTheRolledBackChanges_LeavesItOffUntilItIsStoredAgain()
     {
-        await Lab.MustAsync("Deploy --allow rolled-back");
+        var allowed = await Lab.MustAsync("Deploy --allow rolled-back");
         await DeployAsync();
 
+        Assert.Equal("60mb", await ActualValueAsync(Aspect.Recovery));
+        Assert.False(await NodesHaveItAsync());
+        Assert.Contains(StaysOff, allowed.Output);
+        Assert.DoesNotMatch($"reapplies.*{Setting}", allowed.Output);
+
+        await Lab.MustAsync(Store);
+        await DeployAsync();
         Assert.True(await NodesHaveItAsync());
     }
 

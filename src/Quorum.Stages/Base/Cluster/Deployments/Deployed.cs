@@ -104,11 +104,8 @@ internal sealed record Deployed
     /// <summary>Returns true if the definitions with this hash are deployed, and no later deployment has changed logins.</summary>
     public bool HasDefinitions(string hash) => Logins is null && Definitions?.Content == hash;
 
-    /// <summary>Returns the versions of secure settings that this run must keep off the nodes.</summary>
-    public IReadOnlyDictionary<string, long> SecretsToWithhold(QuorumSettings settings) =>
-        RejectedSecrets is { Count: > 0 } && !settings.Consent.AllowsThisRun(Rejection.ConsentName)
-            ? RejectedSecrets
-            : ImmutableDictionary<string, long>.Empty;
+    /// <summary>Returns the versions of secure settings that stay off the nodes until they are stored again.</summary>
+    public IReadOnlyDictionary<string, long> SecretsToWithhold() => RejectedSecrets ?? ImmutableDictionary<string, long>.Empty;
 
     /// <summary>Returns the id of the manifest that a step of this kind would replace.</summary>
     public string? ManifestOf(StepKind kind) => kind switch

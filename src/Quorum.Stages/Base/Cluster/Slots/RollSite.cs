@@ -97,7 +97,7 @@ internal sealed class RollSite(
     {
         var names = new SecretNames(infra.ParameterPath, infra.ClusterName);
         var stored = await SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), names, version, cancellation);
-        var withheld = (await readDeployed(cancellation)).SecretsToWithhold(settings);
+        var withheld = (await readDeployed(cancellation)).SecretsToWithhold();
         return new(stored.Versions.Except(withheld).ToDictionary());
     }
 
