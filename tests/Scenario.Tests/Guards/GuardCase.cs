@@ -26,6 +26,7 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
         FromEdit("node-retention", "would change a retention", lab => lab.SetNodeSetting($"{NodeRetentionTests.Max}: 30d")),
         FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAwsAccount(),
         FromEdit("kibana-image", "kibana.yml", BreakKibanasImage),
+        FromEdit("commented-secrets", "the comment with bootstrap.password", CommentOutAPassword),
         new("rollback", "still contains the rolled-back changes", RollBackAsync),
         FromEdit("release", "deployed with Quorum 99.0.0", RecordANewerRelease),
         new("other-work", "Destroy .* is not finished", InterruptDestroyAsync),
@@ -99,6 +100,9 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
         lab.Set("Kibana", "true");
         lab.Copy.Write("images/kibana/kibana.yml", "server.name: [");
     }
+
+    private static void CommentOutAPassword(Lab lab) => File.AppendAllText(
+        lab.PathOf("images/elasticsearch/config/elasticsearch.yml"), "# bootstrap.password: hunter2\nthread_pool.write.queue_size: 777\n");
 
     private static async Task RollBackAsync(Lab lab)
     {

@@ -29,6 +29,9 @@ internal sealed partial record ImageSource(
     /// <summary>The retentions of data streams that the nodes would read from the image.</summary>
     internal IReadOnlyList<EffectiveSetting> Retentions { get; private init; } = [];
 
+    /// <inheritdoc cref="Findings.NewImageRefusals"/>
+    internal IReadOnlyList<string> NewImageRefusals { get; init; } = [];
+
     private HashSet<string> ConfigFiles { get; init; } = [];
 
     private bool IsConfigFileListComplete { get; init; }
@@ -89,6 +92,7 @@ internal sealed partial record ImageSource(
         return new(context, findings.Warnings, [.. notChecked])
         {
             Attributes = attributes,
+            NewImageRefusals = findings.NewImageRefusals,
             HeapMiB = config.HeapMiB,
             Retentions =
             [

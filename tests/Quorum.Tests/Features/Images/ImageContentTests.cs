@@ -149,5 +149,19 @@ public sealed class ImageContentTests : IDisposable
     [InlineData("xpack.security.authc.realms.ldap.secure_one.order: 1")]
     [InlineData("xpack.security.authc.realms.ldap.a.bind_password: ${HOSTNAME}")]
     [InlineData("# password: ask the platform team")]
+    [InlineData("#elasticsearch.password: \"pass\"")]
+    [InlineData("#elasticsearch.serviceAccountToken: \"my_token\"")]
+    [InlineData("# s3.client.default.secret_key: <secret> # from SSM")]
+    [InlineData("# bootstrap.password: ${PASSWORD}")]
     public void Setting_ThatOnlySoundsSecret_GetsNoWarning(string text) => Assert.Empty(_folder.Write(Yml, text).Read().Warnings);
+
+    [Theory]
+    [InlineData("#bootstrap.password: hunter2")]
+    [InlineData("# bootstrap.password: pass-hunter2")]
+    [InlineData("# bootstrap.password: hunter2 and more")]
+    [InlineData("  # password: hunter2 # until May")]
+    [InlineData("  # password: 'hunter2 and more'")]
+    [InlineData("# xpack.notification.webhook.host_token_pairs: a.test:80=hunter2")]
+    public void Secret_ThatIsCommentedOut_IsRefusedInANewImage(string text) =>
+        Assert.DoesNotContain("hunter2", Assert.Single(_folder.Write(Yml, text).Read().NewImageRefusals));
 }

@@ -11,6 +11,9 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
 
     public IReadOnlyList<string> Warnings => StageException.Few(_warnings);
 
+    /// <summary>The warnings that prevent a new image from being built. An image that the registry has may still be deployed.</summary>
+    public List<string> NewImageRefusals { get; } = [];
+
     /// <param name="line">The line number, counted from 1. Null means the whole file.</param>
     public void Refuse(string file, int? line, string problem, Remedy remedy) =>
         _refusals.Add(Text(file, line, problem, remedy));
@@ -23,6 +26,12 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
 
     public void Warn(string file, int? line, string problem, Remedy remedy) =>
         _warnings.Add(Text(file, line, problem, remedy));
+
+    public void RefuseInNewImage(string file, int line, string problem, Remedy remedy)
+    {
+        Warn(file, line, problem, remedy);
+        NewImageRefusals.Add(_warnings[^1]);
+    }
 
     /// <exception cref="StageException">There is at least one error. The message also lists the warnings, so that the user can fix
     /// everything at once.</exception>

@@ -69,29 +69,31 @@ internal static partial class SecretSettings
             ReportIfSecret(ImageKind.Elasticsearch, file, new(line, name, [value], ""), findings);
     }
 
-    /// <summary>Warns of a secret that is commented out, because comments go into the image too.</summary>
+    /// <summary>Finds a secret that is commented out, because comments go into the image too.</summary>
     public static void CheckComments(ImageKind kind, TextFile file, Findings findings)
     {
         foreach (var (line, text) in file.Lines)
         {
             // End-of-line comments in elasticsearch.yml do not reach the image, because Quorum rewrites the file without them.
             var reachesImage = kind == ImageKind.Kibana || text.TrimStart().StartsWith('#');
-            var secret = reachesImage ? SecretIn(Comment().Match(text).Value) : null;
-            if (secret is null) continue;
-
-            findings.Warn(
-                file.Path, line, $"the comment with {secret} {PlainTextProblem}", "delete the comment if it contains a real secret");
+            var comment = reachesImage ? Comment().Match(text).Value : "";
+            if (SecretSettingIn(comment) is { } name)
+                findings.RefuseInNewImage(
+                    file.Path, line, $"the comment with {name} {PlainTextProblem}", "delete the comment, or write <secret> as its value");
+            else if (UrlCredentials().IsMatch(comment))
+                findings.Warn(
+                    file.Path, line, $"the comment with credentials in a URL {PlainTextProblem}", "delete the comment if they are real");
         }
     }
 
     public static bool HasPrivateKey(string text) => text.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
 
-    private static string? SecretIn(string comment)
+    private static string? SecretSettingIn(string comment)
     {
-        var name = CommentedOutSetting().Match(comment).Groups["name"].Value;
-        if (IsSecret(name)) return name;
-
-        return UrlCredentials().IsMatch(comment) ? "credentials in a URL" : null;
+        var groups = CommentedOutSetting().Match(comment).Groups;
+        var (name, value) = (groups["name"].Value, groups["value"].Value);
+        var isSentence = !name.Contains('.') && !groups["quote"].Success && value.Contains(' ');
+        return IsSecret(name) && !isSentence && !NonSecretValue().IsMatch(value) && !Placeholder().IsMatch(value) ? name : null;
     }
 
     /// <returns>Null if Elasticsearch has no secure setting in the place of this one.</returns>
@@ -111,6 +113,7 @@ internal static partial class SecretSettings
         |cluster\.remote\.[^.]+\.credentials
         |cluster\.state\.encryption\.password\..+
         |cluster\.remote\.([^.]+\.)?signing\.(\w+\.)?secure_\w+
+        |xpack\.notification\.webhook\.host_token_pairs
         |bootstrap\.password|autoconfiguration\.password_hash|keystore\.seed
         |(telemetry|tracing\.apm)\.(secret_token|api_key)
         |(xpack|reindex)\..*\.(secure_\w+|client_secret|shared_secret|hmac_key|hmac_jwkset|encryption_key))\z
@@ -140,6 +143,10 @@ internal static partial class SecretSettings
     [GeneratedRegex(@"(^|\s)#.*")]
     private static partial Regex Comment();
 
-    [GeneratedRegex(@"^\s*#[#\s]*(?<name>[a-z][\w.-]*):\s+\S+\s*\z")]
+    [GeneratedRegex("""^\s*#[#\s-]*(?<name>[a-z][\w.-]*)\s*:\s+((?<quote>["'])(?<value>.*?)\k<quote>|(?<value>.*?))(\s+#.*)?\s*\z""")]
     private static partial Regex CommentedOutSetting();
+
+    // Elastic's sample files have "pass" and "my_token".
+    [GeneratedRegex(@"(?i)^((my[_-])?(pass|password|secret|token)|change_?me|<.*>|x+|\*+|\.\.\.)\z")]
+    private static partial Regex Placeholder();
 }

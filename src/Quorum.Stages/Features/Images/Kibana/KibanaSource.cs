@@ -55,7 +55,7 @@ internal static class KibanaSource
 
         review.Check(file);
         findings.ThrowIfErrors();
-        return new(context.WithDockerfile(text), findings.Warnings, []);
+        return new(context.WithDockerfile(text), findings.Warnings, []) { NewImageRefusals = findings.NewImageRefusals };
     }
 
     private static ContextEntry OptionsAsUtf8(ContextEntry entry, ImageLayout layout) =>

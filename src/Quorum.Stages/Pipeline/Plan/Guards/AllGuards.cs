@@ -35,6 +35,7 @@ internal static class AllGuards
             CheckOffline = earlier => earlier.CheckPins(),
         },
         Guard.Of("kibana-image", Build, ImageGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
+        Guard.Of("commented-secrets", Build, ImageGuards.RequireNoCommentedSecretAsync) with { MayStayUnchecked = true },
         Guard.Of("rollback", Announcement, HistoryGuards.ReadNextDeploymentAsync, HistoryGuards.Evaluate),
 
         Guard.Of("release", AnyChange | Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Evaluate),

@@ -1,4 +1,5 @@
 using Amazon.Runtime;
+using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Images.Registry;
 using Quorum.Foundation;
@@ -29,6 +30,22 @@ internal static class ImageGuards
                 $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Rerun}",
                 denied);
         }
+    }
+
+    /// <summary>Refuses to build an image with a secret in a comment. For an image that the registry has, that is too late.</summary>
+    public static async Task RequireNoCommentedSecretAsync(GuardedRun run)
+    {
+        var refusals = new List<string>();
+        foreach (var image in new[] { run.Image, run.Image.Kibana }.OfType<PlannedImage>())
+        {
+            if (image.Source.NewImageRefusals is []) continue;
+            if ((await image.FindInRegistryAsync(run.Cancellation)).Digest is null) refusals.AddRange(image.Source.NewImageRefusals);
+        }
+
+        if (refusals is []) return;
+
+        throw new HeldBackException(
+            string.Join('\n', refusals), $"correct the files named above, then {Advice.Rerun}; nothing was built or stopped");
     }
 
     /// <summary>Checks the scan findings of the images that are already in the registry. Other images have not been scanned yet.</summary>
