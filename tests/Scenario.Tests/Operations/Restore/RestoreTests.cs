@@ -172,8 +172,8 @@ public sealed class RestoreTests : LabScenario
         await Lab.InterruptAtAsync(command, "features");
         var resumed = await Lab.OutcomeOfAsync(command);
 
-        Assert.Contains("shop-a", Assert.Single(resumed.Facts, fact => fact.Key == StageOutcome.Warning).Value);
-        Assert.Equal(users.Except(["shop-a"]).Order(), (await UsersAsync()).Order());
+        Assert.Contains("user ann is disabled", Assert.Single(resumed.Facts, fact => fact.Key == StageOutcome.Warning).Value);
+        Assert.Equal(users.Order(), (await UsersAsync()).Order());
         await Assert.ThrowsAsync<Quorum.Base.Clients.Elasticsearch.ElasticsearchException>(() => Lab.OnClusterAsync(async (_, cluster) =>
             await cluster.Connect(previousLogin, await cluster.NodesAsync(default)).AuthenticateAsync(default)));
         await Lab.MustAsync("Smoke");
