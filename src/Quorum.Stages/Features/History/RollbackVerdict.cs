@@ -106,7 +106,8 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
 
         // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
         // secure setting, a different image, or a different Quorum release.
-        if (rejection.IsOfSecretsOnly || rejectedSecrets.Except(facts.StoredSecrets).Any()) return verdict with { BlocksNodeUpdates = false };
+        var hasNewSecret = rejectedSecrets.Except(facts.StoredSecrets).Any();
+        if (rejection.IsOfSecretsOnly || hasNewSecret) return verdict with { BlocksNodeUpdates = false };
         if (bad.Release == good?.Release) return verdict with { BlocksNodeUpdates = contentHash == bad.Content };
         return bad.Release == QuorumRelease.Current
             ? verdict with { ReappliedChanges = [$"the update to Quorum {bad.Release}"] }
