@@ -192,6 +192,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SnapshotProgressAsync(default));
         await Call(() => Client.SnapshotHeadsAsync("backup", "first", default).ToListAsync().AsTask());
         await Call(() => Client.SnapshotSummariesSinceAsync("backup", DateTimeOffset.UnixEpoch, default));
+        await Call(() => Client.SnapshotsByPolicyAsync("backup", default));
         await Call(() => Client.ContentsOfAsync("backup", "first", default).ToListAsync().AsTask());
         await Call(() => Client.SnapshotNamesAsync("backup", default));
         await Call(() => Client.WhyUnlistedAsync("backup", "first", sinceMillis: 0, default));

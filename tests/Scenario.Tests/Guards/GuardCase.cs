@@ -21,7 +21,6 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
     [
         FromEdit("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAwsAccount(),
         new("history", "disable user ada", CheckOutOlderCommitAsync),
-        new("retention", "ilm-keep-[0-9a-f]{6}: .*90d → 7d", ShortenARetentionAsync) { PlanOnlyWarns = true },
         FromEdit("version", "downgrade", lab => lab.Set("ElasticsearchVersion", "8.17.1")),
         FromEdit("node-retention", "would change a retention", lab => lab.SetNodeSetting($"{NodeRetentionTests.Max}: 30d")),
         FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAwsAccount(),
@@ -48,6 +47,7 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
             Shape = WithKibana,
         },
         new("definitions", "choose another priority", DeclareAClashingTemplateAsync),
+        new("retention", "ilm-keep-[0-9a-f]{6}: .*90d → 7d", ShortenARetentionAsync) { PlanOnlyWarns = true },
         new("upgrade-data", "data is not compatible with Elasticsearch 9", UpgradeWithAnOldIndexAsync)
         {
             Shape = Shape.Deployed.With(("ElasticsearchVersion", Lab.DefaultVersion)),

@@ -19,7 +19,6 @@ internal static class AllGuards
         // which lets a CI job renew expiring certificates without deploying.
         Guard.Of(
             "history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Evaluate, HistoryGuards.PrintRemovals),
-        Guard.Of("retention", Build | Provision | Rolling, RetentionGuard.ReadAsync, RetentionGuard.Evaluate, RetentionGuard.PrintApproved),
         Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Evaluate, VersionGuards.AddNote) with
         {
             CheckOffline = earlier => VersionGuards.Evaluate(earlier.VersionStep) is { } step
@@ -82,6 +81,10 @@ internal static class AllGuards
 
         Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true, ProvisionMayRepair = true },
         Guard.Of("definitions", FirstStop, NodeGuards.RequireDefinitionsAsync),
+
+        // A deployment runs this guard at its start. It is listed here because a plan takes its findings from "definitions".
+        Guard.Of("retention", Build | Provision | Rolling, RetentionGuard.ReadAsync, RetentionGuard.Evaluate, RetentionGuard.PrintApproved),
+
         Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadUpgradeDataAsync, VersionGuards.Evaluate, VersionGuards.AddNote),
         Guard.Of("roll", FirstStop, NodeGuards.ReadRollAsync, NodeGuards.Evaluate) with
         {
