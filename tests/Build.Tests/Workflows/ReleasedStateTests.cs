@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Changes;
 using Quorum.Base.Running;
 using Quorum.Features.Certificates;
@@ -36,7 +37,7 @@ public sealed class ReleasedStateTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task Deploy_OnTheStateOfARelease_FinishesGreenWithEveryDocument(string release)
+    public async Task Deploy_OnTheStateOfARelease_FinishesGreenWithEveryDocumentAndLogin(string release)
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), LabMode.Process);
         var build = await OpenAsync(lab, release, "settled.tgz");
@@ -56,6 +57,16 @@ public sealed class ReleasedStateTests
             var book = JsonNode.Parse(await http.GetStringAsync($"/{Index}/_doc/{id}"))!["_source"]!;
             Assert.Equal($"Book {id}", (string?)book["title"]);
             Assert.Equal(id * 10, (int?)book["pages"]);
+        }
+
+        using var aws = new AwsClients(lab.Settings, lab.Clock);
+        var folder = $"{lab.Settings.ParameterPath}/logins";
+        var logins = (await aws.Ssm.GetParametersByPathAsync(new() { Path = folder })).Parameters;
+        Assert.NotEmpty(logins);
+        foreach (var login in logins)
+        {
+            Assert.Equal(1, login.Version);
+            await lab.MustAsync($"Curl /_security/_authenticate --curl-as {login.Name[(folder.Length + 1)..]}");
         }
     }
 

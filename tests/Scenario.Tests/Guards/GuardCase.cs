@@ -21,6 +21,7 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
     [
         FromEdit("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAwsAccount(),
         new("history", "disable user ada", CheckOutOlderCommitAsync),
+        new("programs", "--allow login-shop", RemoveAProgramAsync) { PlanOnlyWarns = true },
         FromEdit("version", "downgrade", lab => lab.Set("ElasticsearchVersion", "8.17.1")),
         FromEdit("node-retention", "would change a retention", lab => lab.SetNodeSetting($"{NodeRetentionTests.Max}: 30d")),
         FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAwsAccount(),
@@ -93,6 +94,13 @@ internal sealed record GuardCase(string Guard, string ReasonPattern, Func<Lab, T
         lab.Commit("Add a user");
         await lab.MustAsync("RollService");
         lab.SwitchTo(older);
+    }
+
+    private static async Task RemoveAProgramAsync(Lab lab)
+    {
+        lab.Copy.Write("cluster/users.yml", "shop: {application: true}");
+        await lab.MustAsync("RollService");
+        lab.Copy.Write("cluster/users.yml", "{}");
     }
 
     private static void BreakKibanasImage(Lab lab)

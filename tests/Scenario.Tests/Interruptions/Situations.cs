@@ -106,7 +106,7 @@ internal static class Situations
             Directory.CreateDirectory(lab.PathOf("cluster/index-templates"));
             File.WriteAllText(lab.PathOf($"cluster/index-templates/{name}.yml"), $"index_patterns: [{name}-*]");
             File.WriteAllText(lab.PathOf("cluster/settings.yml"), $"persistent:\n  search.max_buckets: {buckets}");
-            File.WriteAllText(lab.PathOf("cluster/users.yml"), $"{name}:\n  application: true");
+            File.WriteAllText(lab.PathOf("cluster/users.yml"), $"{name}:\n  read: [{name}-*]");
         }
     }
 

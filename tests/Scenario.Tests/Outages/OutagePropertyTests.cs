@@ -15,7 +15,7 @@ public sealed class OutagePropertyTests
 {
     private const string Users = "cluster/users.yml",
         StayingUser = "ann:\n  application: true\n",
-        LeavingUser = "bob:\n  application: true\n";
+        LeavingUser = "bob:\n  roles: [viewer]\n";
     private const int SampleSize = 2;
 
     private static readonly Shape WithUsers = Shape.WithBooks

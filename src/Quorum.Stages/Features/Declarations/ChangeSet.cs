@@ -64,6 +64,10 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         group change.Id.DisplayName by change.Verb into ids
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
+    /// <summary>The part of the summary line that says who needs the new credentials of returning logins.</summary>
+    public string ReturnSummary => string.Concat(
+        Changes.Where(change => change.Verb == Verb.Enable).Select(change => $"; enabled {change.Id.DisplayName}: {change.Why}"));
+
     /// <summary>
     /// Returns the changes from <c>cluster/</c> that must wait until after the roll: those that the running nodes refuse, and those that
     /// depend on them.
@@ -104,7 +108,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
     private static bool AddsOrRemovesALogin(Change change) => change.Id.Kind == Kind.User && change switch
     {
-        { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
+        { Verb: Verb.Create or Verb.Enable or Verb.Disable or Verb.Remove } => true,
 
         // Treat an interrupted change as adding the login, because the user may exist while its password or API key is still missing.
         { Verb: Verb.Update, LastApplied.StoredHash: AppliedRecord.PendingHash } => true,
@@ -133,7 +137,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled && !ElasticManaged.Includes(stored))
             .Select(stored => stored.Id)
             .Except(declaredIds)
-            .Except(content.AppliedRecords.Keys);
+            .Except(content.AppliedRecords.Keys)
+            .Except(removals.Select(removal => removal.Id));
         var toleratedDrift = declared.SelectMany(definition => Drift.ToleratedChanges(definition, content));
         return new([.. puts, .. removals, .. toleratedDrift], [.. manuallyCreated]) { Before = content.Stored, After = after };
     }
@@ -167,7 +172,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
                 + $"a second template with the same priority; delete {old} by hand");
 
         if (stored is null) return NewChange(Verb.Create);
-        if (stored.IsDisabled) return NewChange(Verb.Enable, ReturnNote(wanted));
+        if (stored.IsDisabled) return NewChange(Verb.Enable, wanted.Account?.ReturnNote);
 
         if (applied is null)
             return NewChange(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
@@ -189,7 +194,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     private static List<Change> Removals(
         ClusterContent content, List<Id> declaredIds, Dictionary<Id, Definition> after, ProfileNames? profiles)
     {
-        var undecided = content.AppliedRecords.Values
+        var undecided = content.AppliedRecords.Values.UnionBy(content.DeclaredLogins, applied => applied.Id)
             .ExceptBy(declaredIds, applied => applied.Id)
             .OrderByDescending(applied => Array.IndexOf(Kind.InApplyOrder, applied.Id.Kind))
             .ToList();
@@ -216,6 +221,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var stored = content.Stored.GetValueOrDefault(id);
 
         if (content.UnsupportedKinds.Contains(id.Kind)) return NewChange(Verb.Skip, MissingApiReason(id));
+        if (stored is null && id.Kind == Kind.User) return NewChange(Verb.Remove, "only its credentials in SSM were left");
         if (stored is null) return NewChange(Verb.Release, "it is gone from both the files and the cluster, so Quorum stops managing it");
         if (!applied.IsCreatedByQuorum)
             return NewChange(
@@ -246,10 +252,6 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     private static string MisnamedReason(string profile) =>
         $"an earlier Quorum release created it under the wrong name, by including .{profile} from the file name. "
         + "Deploy leaves it in effect; delete it by hand when nothing needs it";
-
-    private static string ReturnNote(Definition user) => user.Account is { IsPerson: true }
-        ? "a person gets a new password, unless the login was never in use"
-        : $"it keeps its password, unless that was a person's{(DeclaredUsers.HasApiKey(user) ? "; its API key is new" : "")}";
 
     private static string MissingApiReason(Id id) => $"this Elasticsearch has no {id.Kind.Api} API";
 

@@ -57,6 +57,13 @@ internal sealed partial class ClusterContent
            select Stored.GetValueOrDefault(applied.Id) ?? new Definition(applied.Id, new JsonObject()),
     ];
 
+    /// <summary>
+    /// The logins from <c>users.yml</c>, as their users tell. A restore of the global state rewinds <see cref="AppliedRecords"/>, but not
+    /// the users.
+    /// </summary>
+    public IEnumerable<AppliedRecord> DeclaredLogins =>
+        Stored.Values.Where(stored => stored.IsDeclaredLogin).Select(login => new AppliedRecord(login.Id, IsCreatedByQuorum: true));
+
     /// <summary>Whether exactly this definition was applied, and nobody has changed it in the cluster since.</summary>
     public bool IsAppliedUnchanged(Definition wanted)
     {
@@ -97,7 +104,11 @@ internal sealed partial class ClusterContent
     {
         var content = new ClusterContent();
         await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
-        if (declared.Count == 0 && content.AppliedRecords.Count == 0 && !readEverything) return null;
+        if (declared.Count == 0 && content.AppliedRecords.Count == 0 && !readEverything)
+        {
+            content.Add(Kind.User, await client.DefinitionsAsync(Kind.User.Api, cancellation));
+            if (!content.DeclaredLogins.Any()) return null;
+        }
 
         await content.ReadDefinitionsAsync(client, cancellation);
         await content.ReadSynonymsAsync(client, declared, readAllSets: readEverything, cancellation);

@@ -18,17 +18,18 @@ internal static class ClusterFolder
     /// </summary>
     public const int MaxDefinitions = 500;
 
+    /// <param name="onlyForUsers">Whether to skip the files that cannot affect who has a login.</param>
     /// <returns>The definitions in the order in which they are applied, or an empty list if the folder does not exist.</returns>
     /// <exception cref="StageException">A file is invalid. The message lists each problem with its file and line.</exception>
     public static IReadOnlyList<Definition> Read(
-        string root, ElasticsearchVersion version, ProfileNames? profiles = null, Findings? findings = null)
+        string root, ElasticsearchVersion version, ProfileNames? profiles = null, Findings? findings = null, bool onlyForUsers = false)
     {
         var folder = Path.Combine(root, Name);
         // A broken symbolic link is an error. Treating it as a deleted cluster/ folder would remove the definitions from the cluster.
         if (!Path.Exists(folder) && new FileInfo(folder).LinkTarget is null) return [];
 
         findings ??= new Findings(Name);
-        var files = new FolderListing(folder, profiles ?? ProfileNames.None, findings).Files();
+        var files = new FolderListing(folder, profiles ?? ProfileNames.None, findings).Files(onlyForUsers);
 
         var found = new Dictionary<Id, Definition>();
         foreach (var (index, listedFile) in files.Index())

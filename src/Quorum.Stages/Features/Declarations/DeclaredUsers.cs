@@ -13,16 +13,16 @@ namespace Quorum.Features.Declarations;
 /// </summary>
 internal sealed class DeclaredUsers(SecretStore store, SecretNames names, ElasticsearchClient superuser)
 {
-    public const string ApiKeyField = "api_key", OwnPasswordField = "own_password";
+    public const string ApiKeyField = "api_key", OwnPasswordField = "own_password", ProgramField = "program";
 
     private const int MinPasswordLength = 16;
 
     private readonly ClusterAccounts _accounts = new(store, names, superuser);
 
     public static JsonObject Body(Account account) =>
-        Body(account.Roles, account.OwnRole?.ToJson(), account.KeySetting, account.OwnsPassword);
+        Body(account.Roles, account.OwnRole?.ToJson(), account.KeySetting, account.OwnsPassword, account.IsMarkedAsProgram);
 
-    private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, ApiKeySetting? key, bool ownsPassword)
+    private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, ApiKeySetting? key, bool ownsPassword, bool isProgram)
     {
         var sortedRoles = roles.Distinct().Order(StringComparer.Ordinal);
         var body = new JsonObject
@@ -35,6 +35,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         // existing logins look changed.
         if (key is { IsWanted: true }) body[ApiKeyField] = $"{key}";
         if (ownsPassword) body[OwnPasswordField] = true;
+        if (isProgram) body[ProgramField] = true;
         return body;
     }
 
@@ -81,11 +82,13 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             var ownRole = ownRoleId is null ? null : content.Stored.GetValueOrDefault(ownRoleId);
             var key = ApiKeySetting.FromMetadata(account.First().Body["metadata"]);
             var ownsPassword = account.First().Body["metadata"]?[ClusterAccounts.OwnPasswordKey] is not null;
+            var isProgram = account.First().Body["metadata"]?[ClusterAccounts.ProgramKey] is not null;
 
-            var body = Body(roles.Select(role => role.Name), ownRole?.Body, key, ownsPassword);
+            var body = Body(roles.Select(role => role.Name), ownRole?.Body, key, ownsPassword, isProgram);
             yield return new(new(Kind.User, account.Key), body)
             {
                 IsDisabled = account.Any(user => user.Body["metadata"]?[ClusterAccounts.DisabledKey] is not null),
+                IsDeclaredLogin = account.Any(user => $"{user.Body["metadata"]?[ClusterAccounts.DeclaredKey]}" == "true"),
                 DisabledUsers = [.. account.Where(IsDisabledByHand).Select(user => user.Id.Name)],
                 UnmarkedUsers = [.. account.Where(user => LoginNameInMetadata(user) is null).Select(user => user.Id.Name)],
             };
@@ -112,21 +115,22 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         && $"{user.Body["metadata"]?[ClusterAccounts.DisabledKey]}" != ClusterAccounts.DisabledByQuorum;
 
     /// <summary>
-    /// Returns the change that undoes a change to a user, for rolling back a failed deployment of <c>cluster/</c>. A newly created user is
-    /// only disabled, so that it has the same password when the deployment is retried.
+    /// Returns the change that undoes a change to a user, for rolling back a failed deployment of <c>cluster/</c>. A new login is deleted,
+    /// so that the retry creates it with its initial password. A user that was only recreated stays, because clients have its password.
     /// </summary>
     public static Change InverseOf(Change change)
     {
-        if (change.Stored is not { IsDisabled: false } stored)
-            return change with { Verb = Verb.Disable, Wanted = null };
+        if (change.Verb == Verb.Enable) return change with { Verb = Verb.Disable, Wanted = null };
+        if (change.Stored is not { } stored) return change.LastApplied is null ? change with { Verb = Verb.Remove, Wanted = null } : change;
 
-        var account = AccountOf(stored) with { Declared = change.LastApplied is not null };
+        var account = AccountOf(stored) with { Declared = stored.IsDeclaredLogin || change.LastApplied is not null };
         return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };
     }
 
     public static Account AccountOf(Definition user) => new(user.Id.Name, [.. JsonTree.Texts(user.Body["roles"])])
     {
         OwnsPassword = user.Body[OwnPasswordField] is not null,
+        IsMarkedAsProgram = user.Body[ProgramField] is not null,
         KeySetting = ApiKeySetting.Parse(user.Body[ApiKeyField]?.ToString()) ?? ApiKeySetting.None,
     };
 
@@ -140,6 +144,20 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         var command = AccountOf(disabled.Stored!).Command.With("--login-action", "remove");
         return $"to enable the user again, put {name} back into users.yml; "
             + $"to delete the user permanently, run the command that manages this kind of user: {command}";
+    }
+
+    /// <summary>Also treats a login as returning if only SSM knows that it was disabled.</summary>
+    public async Task<ChangeSet> WithReturnsAsync(ChangeSet set, CancellationToken cancellation)
+    {
+        var changes = new List<Change>();
+        foreach (var change in set.Changes)
+        {
+            var returns = change is { ChangesCluster: true, Wanted.Account: not null }
+                && await _accounts.IsMarkedAsDisabledAsync(change.Id.Name, cancellation);
+            changes.Add(returns ? change with { Verb = Verb.Enable, Why = change.Wanted!.Account!.ReturnNote } : change);
+        }
+
+        return set with { Changes = changes };
     }
 
     /// <exception cref="StageException">A required password is missing or invalid.</exception>
@@ -171,7 +189,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         if (change.Wanted?.Account is not { } account)
         {
-            await _accounts.DisableAsync(change.Id.Name, cancellation, isUnused: change.Stored is null);
+            if (change.Verb == Verb.Remove) await _accounts.RemoveAsync(change.Id.Name, cancellation);
+            else await _accounts.DisableAsync(change.Id.Name, cancellation);
             return;
         }
 

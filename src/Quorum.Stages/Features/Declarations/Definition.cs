@@ -24,6 +24,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
     /// <summary>Whether this is a stored user that was disabled because its entry was removed from <c>users.yml</c>.</summary>
     public bool IsDisabled { get; init; }
 
+    /// <summary>Whether this is a stored user whose own metadata says that it came from <c>users.yml</c>.</summary>
+    public bool IsDeclaredLogin { get; init; }
+
     /// <summary>The Elasticsearch version that the file was validated for, or null if the definition was read from the cluster.</summary>
     public Version? Version { get; init; }
 

@@ -39,9 +39,12 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     // error, because it may be the real file under a wrong name.
     private static readonly string[] BackupExtensions = [".bak", ".orig", ".rej", ".old", ".save", ".tmp"];
 
-    public IReadOnlyList<ListedFile> Files()
+    /// <param name="onlyForUsers">Whether to skip the files in subfolders that cannot be a misplaced <c>users.yml</c>.</param>
+    public IReadOnlyList<ListedFile> Files(bool onlyForUsers = false)
     {
-        var paths = FilesUnder("", depth: 1).Order(StringComparer.Ordinal);
+        var paths = FilesUnder("", depth: 1).Order(StringComparer.Ordinal).ToList();
+        if (onlyForUsers) paths = paths.FindAll(path => !path.Contains('/') || MayBeMisplacedUsers(path, paths));
+
         var all = paths.Select(TryListFile).OfType<ListedFile>().ToList();
         foreach (var file in all) RefuseMisspeltProfile(file, all);
 
@@ -53,6 +56,14 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         path, null, $"cannot be read ({error.Message})", "check its permissions, or its target if it is a symbolic link");
 
     public static Remedy SeparateFilesRemedy(Kind kind) => $"put each {kind.Noun} into its own file, such as {kind.Folder}/NAME.yml";
+
+    /// <summary>Beside a <c>users.yml</c>, a file such as <c>roles/users.yml</c> is taken for what its folder says.</summary>
+    private static bool MayBeMisplacedUsers(string path, List<string> paths)
+    {
+        var hasUsersFile = paths.Exists(each => Path.ChangeExtension(each, null) == Kind.User.Folder);
+        var isInKnownFolder = Kind.InApplyOrder.Any(kind => !kind.SharesOneFile && path.Split('/')[0] == kind.Folder);
+        return path.Contains(Kind.User.Folder, StringComparison.OrdinalIgnoreCase) && !(hasUsersFile && isInKnownFolder);
+    }
 
     private IEnumerable<ListedFile> WithHighestPrecedence(IEnumerable<ListedFile> variants)
     {

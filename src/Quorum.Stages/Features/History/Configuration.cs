@@ -25,6 +25,12 @@ internal sealed class Configuration(QuorumSettings settings)
 
     public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(RequireReadable(SourceFolders.Definitions));
 
+    /// <summary>The entries of <c>users.yml</c>. They can be read although a file in a subfolder of <c>cluster/</c> is refused.</summary>
+    public IReadOnlyList<Definition> Users => field ??=
+    [
+        .. ClusterDeclarations.Read(RequireReadable(SourceFolders.Definitions), onlyForUsers: true).Where(each => each.Account is not null),
+    ];
+
     public Manifest Stack =>
         field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.ForInfra(RequireReadable(SourceFolders.Infra).Root)]);
 

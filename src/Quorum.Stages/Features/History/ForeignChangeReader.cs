@@ -21,6 +21,9 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     private Deployed Deployed => record.Deployed;
 
+    private List<Divergence> DefinitionDivergences =>
+        [.. new[] { Deployed.Logins, Deployed.Definitions }.Select(part => DivergenceFrom(part?.Commit)).OfType<Divergence>()];
+
     /// <summary>Whether logins were last added or removed by a deployment of commits or edits that this checkout may not have.</summary>
     public bool LacksEarlierLogins => DivergenceFrom(Deployed.Logins?.Commit) is not null;
 
@@ -47,9 +50,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
     public async Task<List<ForeignChanges>> FindInDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
-        var divergences = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => DivergenceFrom(part?.Commit))
-            .OfType<Divergence>()
-            .ToList();
+        var divergences = DefinitionDivergences;
         if (divergences is []) return [];
 
         // Applying the same definitions again cannot undo this checkout's own edits, so the cluster need not be read.
@@ -81,10 +82,14 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (part.Divergence.CommitsSinceMergeBase is []) return false;
         if (!part.Removals.Exists(removal => removal.ItemId == $"{change.Id}")) return true;
 
-        var declared = _pastConfigurations.Read(part.Divergence.CommitsSinceMergeBase, earlier => earlier.Declared)
-            .SelectMany(definitions => definitions);
-        return change.Verb == Verb.Disable && declared.Any(definition => definition.Id == change.Id);
+        return change.Verb == Verb.Disable && WasDeclared(change.Id, part.Divergence);
     });
+
+    /// <summary>Returns whether this checkout's own commits removed a login that it lacks, so that no hotfix is undone.</summary>
+    public bool HasRemoved(Id login) => DefinitionDivergences.TrueForAll(each => each.IsFromOwnEdits || WasDeclared(login, each));
+
+    private bool WasDeclared(Id login, Divergence divergence) =>
+        _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Users).Any(users => users.Any(user => user.Id == login));
 
     /// <summary>Returns true if the checkout's commits have had every deployed value, as after a squash beside other changes.</summary>
     public bool HistoryHasDeployedValues()

@@ -1,3 +1,4 @@
+using Quorum.Features.Declarations.Deploying;
 using Quorum.Foundation;
 
 namespace Quorum.Features.History;
@@ -10,6 +11,22 @@ internal sealed class HeldBackException(string message, Remedy remedy) : StageEx
 {
     /// <summary>True if the cause is instead that files of the checkout cannot be read. The job then changes no login.</summary>
     public bool IsCheckoutIncomplete { get; init; }
+
+    /// <summary>True if the cause is a mistake in <c>cluster/</c> that may concern logins. The job then only disables people.</summary>
+    public bool IsFolderRefused { get; init; }
+
+    /// <summary>Awaits a comparison of <c>cluster/</c> with the cluster. Its refusal counts like that of any other file.</summary>
+    public static async Task IfFolderIsRefusedAsync(Task check)
+    {
+        try
+        {
+            await check;
+        }
+        catch (StageException refusal) when (refusal is not HeldBackException && refusal.InnerException is null)
+        {
+            throw new HeldBackException(refusal.Message, refusal.Remedy) { IsFolderRefused = refusal is not RetentionMistakeException };
+        }
+    }
 
     /// <summary>Searches an exception and its inner exceptions for a <c>HeldBackException</c>. Returns null if there is none.</summary>
     public static HeldBackException? FindIn(Exception? failure) =>

@@ -77,9 +77,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// Adds and removes logins while deployments are blocked, because revoking a user's access cannot wait. Skips any change that would
     /// only undo someone else's deployment.
     /// </summary>
-    /// <param name="filter">Selects the changes to make, or null for all.</param>
     public async Task<IReadOnlyList<Change>> ApplyIntendedLoginsAsync(
-        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation, Func<Change, bool>? filter = null)
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var reader = await ReaderAsync(cancellation);
         var foreign = await reader.FindInDefinitionsAsync(cluster, cancellation);
@@ -90,12 +89,30 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
                 Advice.Status);
 
         var deployer = new DeclarationsDeployer(context, context.Desired.Declared);
-        return await deployer.ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, IsSelected);
-
-        bool IsSelected(Change change) => filter?.Invoke(change) != false && reader.IsIntended(change, foreign);
+        return await deployer.ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, change => reader.IsIntended(change, foreign));
 
         Task RecordAsync(IReadOnlyList<Difference> changes) =>
             context.Journal.BeginLoginsAsync(DeclarationsHash, changes, reader.LacksEarlierLogins, cancellation);
+    }
+
+    /// <summary>Disables the people whom this checkout's commits removed. It needs no file in a subfolder of <c>cluster/</c>.</summary>
+    /// <exception cref="StageException"><c>users.yml</c> is refused, or may be misplaced.</exception>
+    public async Task<IReadOnlyList<Change>> DisableRemovedPeopleAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var users = context.Desired.Users;
+        using var reader = await ReaderAsync(cancellation);
+
+        // Without any definitions, no file is compared with the cluster, and every declared login is a candidate.
+        return await new DeclarationsDeployer(context, declared: []).ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, IsDue);
+
+        bool IsDue(Change change) => change.Verb == Verb.Disable
+            && !ProgramRemovals.DisablesAProgram(change)
+            && users.All(user => user.Id != change.Id)
+            && reader.HasRemoved(change.Id);
+
+        Task RecordAsync(IReadOnlyList<Difference> changes) =>
+            context.Journal.BeginLoginsAsync(ClusterDeclarations.HashOf(users), changes, reader.LacksEarlierLogins, cancellation);
     }
 
     private void ReviewCheckout(params string[] folders)

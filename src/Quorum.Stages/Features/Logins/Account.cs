@@ -98,8 +98,16 @@ internal sealed partial record Account(string Name, IReadOnlyList<string> Roles,
 
     internal bool IsReader => Roles.Intersect(Reader(Name, []).Roles).Any();
 
-    /// <summary>True for an entry with <c>own_password</c>, or with <c>read</c> and neither <c>roles</c> nor <c>api_key</c>.</summary>
-    internal bool IsPerson => OwnsPassword || (IsReader && Roles.Count == 1 && KeySetting is not { IsWanted: true });
+    /// <summary>True for an entry with <c>program: true</c>.</summary>
+    internal bool IsMarkedAsProgram { get; init; }
+
+    /// <summary>False for an application, a shipper, a metrics collector, and any other login that is marked as a program's.</summary>
+    internal bool IsPerson => OwnsPassword || (BuildTarget == nameof(Reader) && !IsMarkedAsProgram);
+
+    /// <summary>Says which credentials the login gets when it is enabled again, and who needs them.</summary>
+    internal string ReturnNote =>
+        $"it gets a new password{(KeySetting is { IsWanted: true } ? " and API key" : "")}; "
+        + (IsPerson ? "send that to the person" : "restart the programs that use it");
 
     /// <summary>Returns the account with access to Kibana, if the account is a reader and the cluster has Kibana.</summary>
     internal Account WithKibana(bool hasKibana) =>

@@ -21,13 +21,11 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
     internal const string DeclaredKey = "quorum_declared";
     internal const string DisabledKey = "quorum_disabled";
     internal const string OwnPasswordKey = "quorum_own_password";
+    internal const string ProgramKey = "quorum_program";
 
     // The values of quorum_disabled in an Elasticsearch user's metadata. When a login is added back to cluster/users.yml, Quorum enables
     // the user again only if Quorum itself disabled it.
     internal const string DisabledByQuorum = "by quorum", DisabledByHand = "by hand";
-
-    // The values of a disabled login's marker in SSM, which say who knows its password. Earlier releases wrote "true" for every login.
-    private const string PersonMarker = "person", ApplicationMarker = "true", UnusedMarker = "unused";
 
     internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
 
@@ -44,12 +42,13 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
                 Declared = IsDeclared(user),
                 IsDisabled = IsDisabled(user),
                 OwnsPassword = MayChangePassword(user),
+                IsMarkedAsProgram = IsMarkedAsProgram(user),
                 KeySetting = ApiKeySetting.FromMetadata(user.Metadata),
             })
             .OrderBy(account => account.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Creates the account, or enables it and updates its roles. Only a disabled person's password is replaced.</summary>
+    /// <summary>Creates the account, or updates its roles. A disabled account is enabled with new credentials.</summary>
     /// <remarks>An existing <see cref="Account.Application"/> also keeps its permissions.</remarks>
     /// <returns>False when nothing had to change.</returns>
     /// <exception cref="StageException">A user name that the account needs is taken by a user that Quorum did not create.</exception>
@@ -76,34 +75,32 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
 
         var role = account.OwnRole;
         var roleChanged = role is not null && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
-        var mayReturn = users.Count == 0 || users.Any(IsDisabled);
-        var hasNewPassword = mayReturn && await PrepareReturnAsync(account, users, cancellation);
+        var hasNewPassword = users.Any(IsDisabled) || await IsMarkedAsDisabledAsync(account.Name, cancellation);
+        if (hasNewPassword) await ReplaceCredentialsAsync(account, users, cancellation);
 
         var usersChanged = await UpdateUsersAsync(account, users, cancellation);
         var loginChanged = hasNewPassword || await EnsureLoginAsync(account, users, cancellation);
         return roleChanged || usersChanged || loginChanged;
     }
 
-    /// <summary>
-    /// Deletes a disabled login's marker. If the login is or was a person's, it first gets a new password, because the name may now be
-    /// somebody else's. An application keeps its password, so that a revert ends its outage.
-    /// </summary>
-    /// <returns>Whether the password was replaced.</returns>
-    private async Task<bool> PrepareReturnAsync(Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
+    /// <summary>Asks SSM, which still knows that a login is disabled after its users were deleted or restored by hand.</summary>
+    internal async Task<bool> IsMarkedAsDisabledAsync(string account, CancellationToken cancellation) =>
+        await store.ReadAsync(names.Disabled(account), cancellation) is not null;
+
+    /// <summary>Makes the earlier credentials of a disabled login useless, because its name may now be somebody else's.</summary>
+    private async Task ReplaceCredentialsAsync(Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
-        var marker = await store.ReadAsync(names.Disabled(account.Name), cancellation);
-        if (marker is null && users.Count == 0) return false;
+        // The run that disabled the login may have been interrupted before it invalidated the keys.
+        await InvalidateKeysAsync(account.Name, cancellation);
 
-        var needsPassword = marker == PersonMarker || (account.IsPerson && marker != UnusedMarker);
-        if (needsPassword)
-        {
-            // SSM still has the password of a disabled user that somebody deleted by hand.
-            foreach (var user in users.DefaultIfEmpty(UserOf(account, UserNamesOf(account.Name)[0])))
-                await PublishAsync(account.Name, user, Passwords.Make(), cancellation);
-        }
+        // SSM still has the password of a user that somebody deleted by hand, and a restore would bring that user back.
+        foreach (var deletedUser in UserNamesOf(account.Name).Except(users.Select(user => user.Username)))
+            await store.DeleteAsync(names.UserPassword(deletedUser), cancellation);
 
-        if (marker is not null) await store.DeleteAsync(names.Disabled(account.Name), cancellation);
-        return needsPassword;
+        foreach (var user in users.DefaultIfEmpty(UserOf(account, UserNamesOf(account.Name)[0])))
+            await PublishAsync(account.Name, user, Passwords.Make(), cancellation);
+
+        await store.DeleteAsync(names.Disabled(account.Name), cancellation);
     }
 
     /// <returns>False when all of the account's users were already up to date.</returns>
@@ -125,6 +122,7 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
             && ApiKeySetting.FromMetadata(user.Metadata) == account.KeySetting
             && IsDeclared(user) == account.Declared
             && MayChangePassword(user) == account.OwnsPassword
+            && IsMarkedAsProgram(user) == account.IsMarkedAsProgram
             && !IsDisabled(user);
     }
 
@@ -297,7 +295,7 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
 
         await Keys.ReconcileAsync(account, users: [], cancellation);
         foreach (var deletedUser in UserNamesOf(account).Except(users.Select(user => user.Username)))
-            await client.InvalidateApiKeysOfAsync(deletedUser, cancellation);
+            await DeleteUserAsync(deletedUser, cancellation);
 
         foreach (var role in DedicatedRoleNames(account)) await client.DeleteRoleAsync(role, cancellation);
 
@@ -306,12 +304,10 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
     }
 
     /// <summary>
-    /// Disables an account that was removed from <c>cluster/users.yml</c>. The account keeps its passwords and its role, so that
-    /// <see cref="EnsureAsync"/> can enable it again.
+    /// Disables an account that was removed from <c>cluster/users.yml</c>, and invalidates its API keys. <see cref="EnsureAsync"/> can
+    /// enable it again.
     /// </summary>
-    /// <remarks>The account's API keys are invalidated permanently, because Elasticsearch cannot suspend a key.</remarks>
-    /// <param name="isUnused">True if this undoes the account's creation, so that nobody has used its password.</param>
-    internal async Task DisableAsync(string account, CancellationToken cancellation, bool isUnused = false)
+    internal async Task DisableAsync(string account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account, cancellation);
         foreach (var user in users.Where(user => user.Enabled || !IsDisabled(user)))
@@ -321,10 +317,13 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
             await client.PutUserAsync(disabled, password: null, cancellation);
         }
 
-        // A disabled user's metadata no longer tells a person from an application, so a repeated run must keep the first marker.
-        var usedBy = Of(users) is [{ IsPerson: true, IsDisabled: false }] ? PersonMarker : ApplicationMarker;
-        var marker = await store.ReadAsync(names.Disabled(account), cancellation) ?? (isUnused ? UnusedMarker : usedBy);
-        await store.WriteAsync(names.Disabled(account), marker, overwrite: true, cancellation);
+        await store.WriteAsync(names.Disabled(account), "true", overwrite: true, cancellation);
+        await InvalidateKeysAsync(account, cancellation);
+    }
+
+    /// <summary>Invalidates the keys that Quorum created for the account, and those that its users created themselves.</summary>
+    private async Task InvalidateKeysAsync(string account, CancellationToken cancellation)
+    {
         await Keys.ReconcileAsync(account, users: [], cancellation);
         foreach (var user in UserNamesOf(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
     }
@@ -383,6 +382,7 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
         };
         if (account.KeySetting is { IsWanted: true }) metadata[ApiKeySetting.Field] = $"{account.KeySetting}";
         if (account.OwnsPassword) metadata[OwnPasswordKey] = true;
+        if (account.IsMarkedAsProgram) metadata[ProgramKey] = true;
         return new(name, account.Roles, metadata);
     }
 
@@ -391,6 +391,8 @@ internal sealed class ClusterAccounts(SecretStore store, SecretNames names, Elas
     private static bool IsDisabled(NativeUser user) => user.Metadata[DisabledKey] is not null;
 
     private static bool MayChangePassword(NativeUser user) => user.Metadata[OwnPasswordKey] is not null;
+
+    private static bool IsMarkedAsProgram(NativeUser user) => user.Metadata[ProgramKey] is not null;
 
     private static bool IsDeclared(NativeUser user) => user.Metadata[DeclaredKey]?.ToString() == "true";
 }

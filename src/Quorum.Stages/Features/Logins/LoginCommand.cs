@@ -181,9 +181,12 @@ internal abstract record LoginCommand : Command
 
         var keepsPermissions = existing is not null && (existing.Declared || indices.Length == 0);
         var account = keepsPermissions ? existing! : await accounts.WithCurrentPermissionsAsync(wanted, cancellation);
-        var changed = await accounts.EnsureAsync(account with { KeySetting = Request.KeySetting }, cancellation);
+        account = account with { KeySetting = Request.KeySetting };
+        var returns = existing is { IsDisabled: true } || await accounts.IsMarkedAsDisabledAsync(account.Name, cancellation);
+        var changed = await accounts.EnsureAsync(account, cancellation);
 
         var summary = keepsPermissions ? $"{wanted.Name} has a login" : $"{wanted.Name} may {PermissionVerb} {indices}";
+        if (returns) summary += $"; the login was disabled, so {account.ReturnNote}";
         var connectCommand = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
         var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : connectCommand.With("--connect-as", wanted.Name);
         var outcome = Outcome(changed, summary).Advising(next);

@@ -1,5 +1,6 @@
 using Quorum.Base.Cluster;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations;
 using Quorum.Features.History;
 using Quorum.Foundation;
 using Quorum.Operations.Rollback;
@@ -21,10 +22,10 @@ internal static class BlockedDeployment
         if (Invocation.Current is not { IsGitHubJob: true } || HeldBackException.FindIn(failure) is not { } refusal) return [];
 
         var renewal = new RenewDueCommand { IsForADeployment = true };
-        return refusal.IsCheckoutIncomplete ? [renewal] : [new LoginsCommand(), renewal];
+        return refusal.IsCheckoutIncomplete ? [renewal] : [new LoginsCommand(refusal.IsFolderRefused), renewal];
     }
 
-    private sealed record LoginsCommand : Command
+    private sealed record LoginsCommand(bool IsFolderRefused) : Command
     {
         public override Effect Effect => Effect.ChangesCluster;
 
@@ -36,12 +37,31 @@ internal static class BlockedDeployment
 
         public override async Task<StageOutcome> RunAsync(CommandRun run)
         {
-            var guard = new RemovalGuard(run.Context, confirm: null);
-            var changes = await guard.ApplyIntendedLoginsAsync(await run.ClusterAsync(), run.Progress, run.Cancellation);
+            if (Problem.OfRefused(() => _ = run.Context.Desired.Users) is not null)
+                return StageOutcome.Unchanged(Name, "no removed person was disabled, because users.yml is refused or may be misplaced");
+
+            var changes = await ApplyAsync(run, await run.ClusterAsync());
             const string noChangeSummary = "no login to remove or add (users.yml is checked even if the deployment is refused)";
             if (changes is []) return StageOutcome.Unchanged(Name, noChangeSummary);
 
             return StageOutcome.Changed(Name, string.Join("; ", changes));
+        }
+
+        private async Task<IReadOnlyList<Change>> ApplyAsync(CommandRun run, ProvisionedCluster cluster)
+        {
+            var guard = new RemovalGuard(run.Context, confirm: null);
+            if (IsFolderRefused) return await guard.DisableRemovedPeopleAsync(cluster, run.Progress, run.Cancellation);
+
+            try
+            {
+                return await guard.ApplyIntendedLoginsAsync(cluster, run.Progress, run.Cancellation);
+            }
+            catch (StageException refusal) when (refusal.InnerException is null)
+            {
+                // The deployment was refused before it could find that a file does not fit the cluster.
+                await guard.DisableRemovedPeopleAsync(cluster, run.Progress, run.Cancellation);
+                throw;
+            }
         }
     }
 }

@@ -4,7 +4,6 @@ using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
 using Quorum.Features.Certificates;
 using Quorum.Features.Declarations;
-using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.History;
 using Quorum.Features.Secrets;
 using Quorum.Features.Status;
@@ -50,20 +49,16 @@ internal sealed record RenewDueCommand : Command
         return outcome with { Result = StageResult.Changed, Summary = $"{outcome.Summary}; {string.Join("; ", disabled)}" };
     }
 
-    /// <summary>Leaves a removed application alone, because its removal has not passed staging and could cause an outage.</summary>
+    /// <summary>Leaves a removed program alone, because its removal has not passed staging and could cause an outage.</summary>
     private static async Task<IReadOnlyList<Change>> DisableRemovedPeopleAsync(CommandRun run, ProvisionedCluster cluster)
     {
         var unusable = CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.All(run.Settings))
-            ?? ClusterDeclarations.FindRefusal(run.Settings);
+            ?? Problem.OfRefused(() => _ = run.Context.Desired.Users);
         if (unusable is not null)
             throw new StageException($"no login was disabled, because this checkout cannot be deployed: {unusable.What}", unusable.Remedy);
 
         var guard = new RemovalGuard(run.Context, confirm: null);
-        return await guard.ApplyIntendedLoginsAsync(cluster, run.Progress, run.Cancellation, DisablesAPerson);
-
-        // A login that is disabled already was left by an interrupted run, which may not have invalidated its API keys yet.
-        static bool DisablesAPerson(Change change) =>
-            change is { Verb: Verb.Disable, Stored: { } user } && (user.IsDisabled || DeclaredUsers.AccountOf(user).IsPerson);
+        return await guard.DisableRemovedPeopleAsync(cluster, run.Progress, run.Cancellation);
     }
 
     private async Task<StageOutcome> RenewAsync(CommandRun run, ProvisionedCluster cluster)

@@ -4,7 +4,6 @@ using Quorum.Base.Clients.Git;
 using Quorum.Base.Clients.Internet;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
-using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Images.Content;
@@ -92,18 +91,11 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         };
     }
 
-    /// <summary>Compares <c>cluster/</c> with the cluster. A refusal counts like that of any other file.</summary>
     private static async Task<IReadOnlyList<Problem>> CheckDeclarationsAsync(GuardedRun run, string? digest)
     {
-        try
-        {
-            return await run.Declarations.CheckAsync(digest, run.Cancellation);
-        }
-        catch (StageException refusal) when (refusal is not HeldBackException && refusal.InnerException is null)
-        {
-            var mayConcernLogins = refusal is not RetentionMistakeException;
-            throw new HeldBackException(refusal.Message, refusal.Remedy) { IsCheckoutIncomplete = mayConcernLogins };
-        }
+        var check = run.Declarations.CheckAsync(digest, run.Cancellation);
+        await HeldBackException.IfFolderIsRefusedAsync(check);
+        return await check;
     }
 
     /// <summary>Prints what the deployment will change.</summary>

@@ -18,6 +18,6 @@ internal static class CheckoutFiles
         var ofKibana = Problem.OfRefused(() => _ = run.Image.Kibana?.Source);
         if (Problem.ToException([ofDefinitions, ofImage, ofKibana]) is not { } refusal) return null;
 
-        return new(refusal.Message, refusal.Remedy) { IsCheckoutIncomplete = ofDefinitions is not null };
+        return new(refusal.Message, refusal.Remedy) { IsFolderRefused = ofDefinitions is not null };
     }
 }

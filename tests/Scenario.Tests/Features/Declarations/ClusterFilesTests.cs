@@ -128,7 +128,7 @@ public sealed class ClusterFilesTests : LabScenario
     }
 
     [Fact]
-    public async Task Login_TakenOutAndPutBack_IsDisabledAndThenWorksWithItsPassword()
+    public async Task Login_TakenOutAndPutBack_IsDisabledAndThenGetsANewPassword()
     {
         const string users = "ann: {read: [books]}\n";
         LoadCase(null, ("users.yml", users), ("slm/noon.yml", "{name: noon, schedule: '0 0 12 * * ?', repository: quorum}"));

@@ -211,7 +211,7 @@ public sealed class ClusterFolderTests : LabScenario
     {
         Directory.Delete(Lab.PathOf("cluster"), recursive: true);
         await Lab.SendAsync("DELETE", "/_data_stream/shop-events-web");
-        await DeployAsync();
+        await Lab.MustAsync("Deploy --allow login-shop");
 
         foreach (var path in (string[])["/_ilm/policy/month", "/_ingest/pipeline/tidy", "/_security/role/watcher"])
             Assert.Null(await GetAsync(path));

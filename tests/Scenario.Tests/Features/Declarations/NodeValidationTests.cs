@@ -175,7 +175,7 @@ public sealed class NodeValidationTests : LabScenario
         Assert.Contains("does not contain a valid login for yan", refused.Message);
         Assert.Null(await Cluster.GetAsync("/_ingest/pipeline/early"));
         Assert.Contains("\"old\"", await Cluster.GetAsync("/_security/role/quorum_reader_amy"));
-        Assert.False(await Cluster.CanLogInAsync("bea"));
+        Assert.Null(await Cluster.GetAsync("/_security/user/bea-a"));
         Cluster.ReplaceFiles(("users.yml", "amy: {read: [old]}\nzoe: {read: [old]}"));
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
     }

@@ -178,7 +178,7 @@ public sealed class ApiKeyTests : LabScenario
         string?[] revokedCredentials = [leaked, await logins.BasicAuthAsync("gone"), await logins.KeyAsync("gone")];
         await logins.SnapshotAsync();
         logins.Declare("users.yml", null);
-        await logins.ApplyDeclarationsAsync();
+        await logins.ApplyDeclarationsAsync(allow: ["login-gone"]);
         await logins.StatusAsync(superuser, "DELETE /_security/api_key", new { name = "leaked" });
 
         await Lab.InterruptAtAsync(["RestoreData", .. restore], "features");
@@ -249,7 +249,7 @@ public sealed class ApiKeyTests : LabScenario
         await AssertKeyRevokedByAsync($"{application} --login-action rotate", $"{application} --login-action retire");
 
         logins.Declare("users.yml", null);
-        await AssertKeyRevokedByAsync("Deploy");
+        await AssertKeyRevokedByAsync("Deploy --allow login-mail");
 
         await Lab.MustAsync(application);
         await Lab.PutAsync("/_security/role/quorum_application_mail", keyCreator);
@@ -289,7 +289,7 @@ public sealed class ApiKeyTests : LabScenario
         Task DeployAsync(string? users)
         {
             logins.Declare("users.yml", users);
-            return Lab.MustAsync("Deploy");
+            return Lab.MustAsync(users is null ? "Deploy --allow login-beat" : "Deploy");
         }
 
         async Task ExpectAsync(int status, params string[] requests)

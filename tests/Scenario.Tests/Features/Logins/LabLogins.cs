@@ -40,10 +40,10 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     }
 
     /// <summary>Applies the files in <c>cluster/</c>, as Deploy does after the roll.</summary>
-    public Task<StageOutcome> ApplyDeclarationsAsync(string access = "direct") => lab.OnClusterAsync(
+    public Task<StageOutcome> ApplyDeclarationsAsync(string access = "direct", string[]? allow = null) => lab.OnClusterAsync(
         (context, cluster) => new ClusterDeclarations(context)
             .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.SilentProgress, default),
-        lab.Settings with { Access = access });
+        lab.Settings with { Access = access, Provision = lab.Settings.Provision with { Allow = allow ?? [] } });
 
     /// <returns>The snapshot's name.</returns>
     public async Task<string> SnapshotAsync()

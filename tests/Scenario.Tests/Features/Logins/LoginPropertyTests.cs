@@ -73,7 +73,8 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     {
         if (login.IsEnabled) return false;
 
-        if (!login.Exists) login.Generation++;
+        login.Generation++;
+        MarkRevoked(login, _ => true);
         login.Exists = login.IsEnabled = true;
         login.WantsKey = _random.Next(4) > 0;
         await ApplyAsync(login);
@@ -134,7 +135,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         if (!login.IsEnabled || !login.IsDeclared) return false;
 
         _logins.Declare("users.yml", null);
-        await _logins.ApplyDeclarationsAsync();
+        await _logins.ApplyDeclarationsAsync(allow: [$"login-{login.Name}"]);
         login.IsEnabled = false;
         MarkRevoked(login, credential => credential.Kind != Kind.Password);
         return true;

@@ -9,7 +9,8 @@ namespace Quorum.Features.Declarations.Checks;
 internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 {
     private const string Fields =
-        "application rights read:names append:names monitoring:switch roles:names api_key initial_password own_password:switch";
+        "application rights read:names append:names monitoring:switch roles:names api_key initial_password own_password:switch "
+        + "program:switch";
 
     /// <returns>Null when the file is refused.</returns>
     public Definition? Read(JsonObject users, string name)
@@ -81,6 +82,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         var account = BaseAccount(name, body);
         if (body["append"] is { } append) account = AsShipper(account, append);
         if (IsOn(body["monitoring"])) account = AsMonitoring(account, body);
+        account = account with { IsMarkedAsProgram = IsOn(body[DeclaredUsers.ProgramField]) };
         if (IsOn(body[DeclaredUsers.OwnPasswordField])) account = WithOwnPassword(account, body);
 
         account = account with { KeySetting = ApiKeySettingOf(body[DeclaredUsers.ApiKeyField]) };
@@ -129,10 +131,10 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 
     private Account WithOwnPassword(Account account, JsonNode body)
     {
-        if (account.BuildTarget != nameof(Account.Reader))
+        if (!account.IsPerson)
             file.Refuse(
                 body,
-                "own_password is only for a person, but this user is for a program (it has the field application, append or monitoring)",
+                "own_password is only for a person, but the field application, append, monitoring or program makes this user a program's",
                 "delete own_password; a program reads its password from SSM");
 
         return account with { OwnsPassword = true };

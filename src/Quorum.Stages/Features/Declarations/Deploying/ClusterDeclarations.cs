@@ -38,10 +38,11 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     private DeclarationsDeployer Deployer => field ??= new(context, _declared) { Restore = Restore };
 
-    public static IReadOnlyList<Definition> Read(QuorumSettings settings)
+    /// <inheritdoc cref="ClusterFolder.Read"/>
+    public static IReadOnlyList<Definition> Read(QuorumSettings settings, bool onlyForUsers = false)
     {
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-        var declared = ClusterFolder.Read(settings.Root, version, ProfileNames.Of(settings));
+        var declared = ClusterFolder.Read(settings.Root, version, ProfileNames.Of(settings), onlyForUsers: onlyForUsers);
         return settings.Kibana ? [.. declared.Select(DeclaredUsers.WithKibana)] : declared;
     }
 

@@ -18,6 +18,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
     // Changes applied before the roll are kept here, so that they can be reported together with the later changes.
     private readonly List<Change> _appliedBeforeRoll = [];
+    private readonly ProgramRemovals _programs = new(context.Settings.Consent);
     private AccountKeys? _keys;
     private ReviewedChanges? _reviewed;
 
@@ -61,6 +62,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (filter is not null) set = set with { Changes = [.. set.Changes.Where(filter)] };
 
         var users = await UsersAsync(cluster, cancellation);
+        set = await users.WithReturnsAsync(_programs.Withhold(set), cancellation);
         await users.RequirePasswordsAsync(set, cancellation);
         await users.RequireTunnelForKeysAsync(set, cancellation);
         return set;
@@ -133,6 +135,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var done = set.Changes.Where(change => change.ChangesCluster).ToList();
         await RecordAsync(planned, done, reviewed.Withheld, cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
+        if (_programs.Shortfall is { } shortfall) outcome = context.Shortfalls.Add(outcome, shortfall);
+
         return WithChanges(
             outcome, set with { Changes = [.. _appliedBeforeRoll, .. set.Changes] }, [.. _appliedBeforeRoll, .. done], warnings);
     }
@@ -280,7 +284,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         outcome = outcome.Advising(DeclaredUsers.HowToDelete(set));
         if (done.Count == 0) return outcome;
 
-        var summary = $"{outcome.Summary}; {Words.Count(done.Count, "change")} from {Title}{set.RemovalSummary}";
+        var summary = $"{outcome.Summary}; {Words.Count(done.Count, "change")} from {Title}{set.RemovalSummary}{set.ReturnSummary}";
         return outcome with { Result = StageResult.Changed, Summary = summary };
     }
 

@@ -19,6 +19,7 @@ internal static class AllGuards
         // which lets a CI job renew expiring certificates without deploying.
         Guard.Of(
             "history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Evaluate, HistoryGuards.PrintRemovals),
+        new("programs", Build | Rolling, LoginGuards.CheckProgramsAsync),
         Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Evaluate, VersionGuards.AddNote) with
         {
             CheckOffline = earlier => VersionGuards.Evaluate(earlier.VersionStep) is { } step

@@ -4,6 +4,7 @@ using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Records;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
+using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Kibana;
 using Quorum.Features.Status;
@@ -82,7 +83,8 @@ internal static class NodeGuards
     public static async Task RequireDefinitionsAsync(GuardedRun run)
     {
         if (run.IsPreview) await run.ReadDeclaredPlanAsync();
-        else if (await RespondingClusterAsync(run) is { } cluster) await run.Declarations.RequireApplicableAsync(cluster, run.Cancellation);
+        else if (await RespondingClusterAsync(run) is { } cluster)
+            await HeldBackException.IfFolderIsRefusedAsync(run.Declarations.RequireApplicableAsync(cluster, run.Cancellation));
     }
 
     public static async Task<RollPreview?> ReadRollAsync(GuardedRun run)
