@@ -89,7 +89,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     public bool HasRemoved(Id login) => DefinitionDivergences.TrueForAll(each => each.IsFromOwnEdits || WasDeclared(login, each));
 
     private bool WasDeclared(Id login, Divergence divergence) =>
-        _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Users).Any(users => users.Any(user => user.Id == login));
+        _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Users)
+            .Any(users => users.Any(user => user.Id == login));
 
     /// <summary>Returns true if the checkout's commits have had every deployed value, as after a squash beside other changes.</summary>
     public bool HistoryHasDeployedValues()
