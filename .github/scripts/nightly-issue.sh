@@ -92,6 +92,10 @@ follow_check smoke 'smoke test of prod'
 follow_check restore 'restore drill of staging'
 if [ "$(verdict_of smoke) $(verdict_of restore)" = 'passed passed' ]; then close_issue "$both" 'The nightly checks pass again'; fi
 
+follow_output leavers none 'A removed person can still log in to prod' 'No removed person can log in any more' \
+  "Approve the run of \`deploy.yml\` that waits for production's reviewers, or start one with \`only\` set to \`production\`.
+This issue is closed by the first nightly that finds no such person."
+
 follow_output room enough 'The disks of prod last less than 14 days' 'The disks have enough free space again' \
   "At the low watermark, nodes accept no new shard copies. Make the suggested change in \`.nuke/parameters.prod.json\` and deploy it, or delete old data.
 This issue is closed by the first nightly that finds enough disk space."

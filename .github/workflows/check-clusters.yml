@@ -27,6 +27,7 @@ jobs:
       cluster: ${{ steps.smoke.outputs.cluster }}
       failure: ${{ steps.smoke.outputs.failure }}
       busy: ${{ steps.smoke.outputs.busy || 'false' }} # an empty output would keep the value of a former attempt
+      leavers: ${{ steps.smoke.outputs.leavers }}
       room: ${{ steps.smoke.outputs.room }}
       drift: ${{ steps.smoke.outputs.drift }}
       retentions: ${{ steps.smoke.outputs.retentions }}

@@ -78,10 +78,11 @@ jobs:
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
 
-  # A run that waits for reviewers keeps all later ones out of production. This cancels it, or only names it if staging was refused.
+  # A run that waits for reviewers keeps all later ones out of production. This cancels it, or only names it if staging has failed.
   make-way:
     needs: staging
-    if: ${{ !cancelled() && (needs.staging.result == 'success' || needs.staging.outputs.held-back == 'true')
+    if: ${{ !cancelled() && (needs.staging.result == 'success' || needs.staging.result == 'failure')
+      && (needs.staging.outputs.go-on != 'true' || vars.PRODUCTION_BY_HAND == 'true')
       && (vars.PRODUCTION_BY_HAND != 'true' || github.event_name == 'workflow_dispatch') && inputs.only != 'staging' }}
     uses: ./.github/workflows/make-way.yml
     permissions:
@@ -115,11 +116,12 @@ jobs:
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
 
-  # Staging has refused this commit, for example to keep a hotfix. Production gets nothing of it, but its certificates must not expire,
-  # and a person who was removed must lose access.
+  # Staging has failed, or refused this commit. Production gets nothing of it, but its certificates must not expire, and a person who
+  # was removed must lose access. A run that go-on starts does both, but go-on starts none under PRODUCTION_BY_HAND.
   renew-production:
     needs: staging
-    if: ${{ !cancelled() && needs.staging.outputs.held-back == 'true'
+    if: ${{ !cancelled() && needs.staging.result == 'failure'
+      && (needs.staging.outputs.go-on != 'true' || vars.PRODUCTION_BY_HAND == 'true')
       && (vars.PRODUCTION_BY_HAND != 'true' || github.event_name == 'workflow_dispatch') }}
     uses: ./.github/workflows/deploy-environment.yml
     permissions:

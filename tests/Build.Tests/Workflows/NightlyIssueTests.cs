@@ -7,6 +7,7 @@ namespace Build.Tests.Workflows;
 public sealed class NightlyIssueTests
 {
     private const string SmokeTitle = "The nightly smoke test of prod fails", DrillTitle = "The nightly restore drill of staging fails";
+    private const string LeaverTitle = "A removed person can still log in to prod";
     private const string LegacyTitle = "The nightly checks fail", ExpiryTitle = "Something in prod ends soon";
     private const string DiskTitle = "The disks of prod last less than 14 days", DriftTitle = "Something in prod was changed by hand";
     private const string RetentionTitle = "A retention in prod does not do what its file says";
@@ -51,6 +52,8 @@ public sealed class NightlyIssueTests
 
     [Theory]
     [InlineData("room", "hot: full", DiskTitle, "comment [7] [--body] [    hot: full\n\nhttps://run]")]
+    [InlineData("leavers", "ada can log in", LeaverTitle, "comment [7] [--body] [    ada can log in\n\nhttps://run]")]
+    [InlineData("leavers", "none", LeaverTitle, "close [7] [--comment] [No removed person can log in any more: https://run]")]
     [InlineData("room", "enough", DiskTitle, "close [7] [--comment] [The disks have enough free space again: https://run]")]
     [InlineData("room", "", DiskTitle, "")]
     [InlineData("drift", "none", DriftTitle, "close [7] [--comment] [Prod is as it was deployed again: https://run]")]

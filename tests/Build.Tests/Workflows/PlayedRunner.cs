@@ -136,6 +136,7 @@ internal sealed partial class PlayedRunner(
             esac
             [ "${QUORUM_WORKFLOW_DISABLES_PEOPLE:-}" != true ] || touch "{{outside}}/disables-people-$3"
             [ ! -f "{{outside}}/held-back-$3" ] || echo held-back=true >>"$GITHUB_OUTPUT"
+            [ ! -f "{{outside}}/go-on-$3" ] || echo go-on=true >>"$GITHUB_OUTPUT"
             if [ "$1" = Smoke ]; then
               [ -f "{{outside}}/due-$3" ] && due=true
               echo "deploy-due=${due:-false}" >>"${GITHUB_OUTPUT:-/dev/null}"

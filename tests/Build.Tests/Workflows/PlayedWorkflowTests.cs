@@ -82,18 +82,20 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, "", null, true)]
-    [InlineData(false, "", null, false)]
-    [InlineData(true, "true", null, false)]
-    [InlineData(true, "true", "both", true)]
-    [InlineData(true, "", "staging", false)]
-    public async Task Production_AfterStagingHasFailed_OnlyRenewsBehindItsGates(bool isHeldBack, string byHand, string? only, bool renews)
+    [InlineData("held-back", "", null, true)]
+    [InlineData("failed", "", null, true)]
+    [InlineData("go-on", "", null, false)]
+    [InlineData("go-on", "true", "both", true)]
+    [InlineData("failed", "true", null, false)]
+    [InlineData("held-back", "true", "both", true)]
+    [InlineData("failed", "", "staging", false)]
+    public async Task Production_AfterStagingHasFailed_OnlyRenewsBehindItsGates(string ending, string byHand, string? only, bool renews)
     {
         SetUp("staging", "production");
         _repository.Set("", "PRODUCTION_BY_HAND", byHand);
         _repository.Failing.Add("Deploy --profile staging");
         if (only is not null) _repository.EventName = "workflow_dispatch";
-        if (isHeldBack) await File.WriteAllTextAsync(Path.Combine(_repository.Outside, "held-back-staging"), "");
+        await File.WriteAllTextAsync(Path.Combine(_repository.Outside, $"{ending}-staging"), "");
 
         await _repository.PlayAsync("deploy.yml", only is null ? null : new() { ["only"] = only });
 

@@ -20,6 +20,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
             github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
         }
 
+        if (results.Of<Leavers>() is { } leavers) github.SetOutput("leavers", leavers.IssueText);
         if (results.Of<CapacityReport>() is { } capacity) github.SetOutput("room", capacity.IssueText);
         if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.IssueText);
         if (results.Of<DriftReport>() is { } deployed) github.SetOutput("retentions", deployed.RetentionsText);

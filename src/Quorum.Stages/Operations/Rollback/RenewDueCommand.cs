@@ -1,3 +1,4 @@
+using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Slots;
@@ -43,10 +44,28 @@ internal sealed record RenewDueCommand : Command
         run.Cancellation.ThrowIfCancellationRequested();
 
         var outcome = await RenewAsync(run, cluster);
-        var disabled = await StepFailedException.WrapFailureAsync($"{outcome.Summary}, but removed people may still log in", disabling);
+        var leavers = await FindLeaversAsync(cluster, run.Cancellation);
+        var whoRemains = leavers is { Names: not [] } ? leavers.IssueText : "removed people may still log in";
+        var disabled = await StepFailedException.WrapFailureAsync($"{outcome.Summary}, but {whoRemains}", disabling);
+        if (leavers is not { Names: [] })
+            throw new StageException($"{outcome.Summary}, but {whoRemains}", $"deploy the main branch: {Advice.Deploy}");
+
         if (disabled is []) return outcome;
 
         return outcome with { Result = StageResult.Changed, Summary = $"{outcome.Summary}; {string.Join("; ", disabled)}" };
+    }
+
+    /// <returns>Null if the users or <c>users.yml</c> cannot be read.</returns>
+    private static async Task<Leavers?> FindLeaversAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            return await Leavers.FindAsync(cluster, cancellation);
+        }
+        catch (Exception failure) when (failure.IsClusterFailure)
+        {
+            return null;
+        }
     }
 
     /// <summary>Leaves a removed program alone, because its removal has not passed staging and could cause an outage.</summary>

@@ -5,6 +5,7 @@ using Quorum.Base.Cluster.Records;
 using Quorum.Base.Running;
 using Quorum.Features.Capacity;
 using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Status;
 using Quorum.Foundation;
@@ -83,7 +84,24 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         run.Results.Store(capacity);
         var drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
         run.Results.Store(drift);
-        return [.. capacity.Facts, .. drift.Facts];
+        return [.. capacity.Facts, .. drift.Facts, .. await ReadLeaversAsync(cluster)];
+    }
+
+    /// <summary>Only a job on the main branch asks, because no other checkout says who should have access.</summary>
+    private async Task<KeyValuePair<string, string>[]> ReadLeaversAsync(ProvisionedCluster cluster)
+    {
+        if (!MainBranch.Of(run.Settings).IsJobOnMain) return [];
+
+        try
+        {
+            var leavers = await Leavers.FindAsync(cluster, run.Cancellation);
+            run.Results.Store(leavers);
+            return leavers.Names is [] ? [] : [new(StageOutcome.Warning, leavers.IssueText)];
+        }
+        catch (Exception failure) when (failure.IsClusterFailure)
+        {
+            return [new(StageOutcome.Warning, $"it is unknown whether a removed person can still log in: {failure.Message}")];
+        }
     }
 
     /// <summary>

@@ -220,7 +220,7 @@ public sealed class RemovedPeopleTests : LabScenario
         var job = await RunRenewalJobAsync();
 
         Assert.False(job.Succeeded, job.Output);
-        Assert.Matches("(?s)removed people may still log in.*no login was disabled", job.Output);
+        Assert.Matches("(?s)still log in.*no login was disabled", job.Output);
         Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
         Assert.Equal(["ada", "bob", "report", "shop"], await WorkingAsync(logins));
     }
@@ -238,7 +238,7 @@ public sealed class RemovedPeopleTests : LabScenario
         var job = await RunRenewalJobAsync();
 
         Assert.False(job.Succeeded, job.Output);
-        Assert.Matches("(?s)removed people may still log in.*needs the name ada-b", job.Output);
+        Assert.Matches("(?s)ada.* can still log in.*needs the name ada-b", job.Output);
         Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
     }
 
