@@ -304,6 +304,24 @@ public sealed class RetentionCutTests : LabScenario
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task RebuiltCluster_WithItsOldNightlySnapshots_CanRestoreThemBeforeItsPolicyIsAllowed()
+    {
+        await Lab.FillAsync("notes", Lab.BookCount, replicas: 1);
+        await TakeNightlySnapshotAsync();
+        await Lab.MustAsync($"Destroy {Confirm} --delete-data es-a1-data+es-b1-data+es-c1-data");
+
+        var rebuilt = await Lab.RunAsync("Deploy");
+
+        Assert.False(rebuilt.Succeeded, rebuilt.Output);
+        Assert.DoesNotContain("quorum-nightly", await Lab.SendAsync("GET", "/_slm/policy"));
+        await Lab.MustAsync("RestoreData --restore-indices notes");
+        Assert.Equal(Lab.BookCount, (int)(await Lab.GetAsync("/notes/_count"))["count"]!);
+        await Lab.RunPrintedAsync(rebuilt, "--allow slm-quorum-nightly-");
+        Assert.Contains("14d", await Lab.SendAsync("GET", NightlyPolicy));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task UnconfirmedCut_StopsNoCommandForABadDay()
     {
         await DeployPolicyWithIndexAsync();
