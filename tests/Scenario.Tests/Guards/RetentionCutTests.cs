@@ -347,7 +347,12 @@ public sealed class RetentionCutTests : LabScenario
 
         DeclarePolicy("keep", "6d");
 
-        Assert.Matches("Deploy will ask first .*90d → 6d", (await Lab.MustAsync("Plan --since earlier.json")).Output);
+        var plan = await Lab.MustAsync("Plan --since earlier.json");
+        await DeployPolicyWithIndexAsync();
+        DeclarePolicy("keep", "6d");
+        var name = NameIn(await RefusalAsync());
+
+        Assert.Matches($"Deploy will ask first .*: {name}: .*90d → 6d", plan.Output);
     }
 
     private static string Template(string pattern, int priority, string content) =>

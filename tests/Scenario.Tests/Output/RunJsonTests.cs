@@ -35,19 +35,25 @@ public sealed class RunJsonTests : LabScenario
     [Fact]
     public async Task Plan_ThatAddsSlotsAndCutsARetention_HasTheCostAndTheConfirmation()
     {
+        await Lab.SendAsync("POST", "/_slm/policy/quorum-nightly/_execute");
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(5));
         await Lab.MustAsync("Plan");
         File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf("artifacts/earlier.json"));
         Lab.Set("SlotsPerZone", "2");
         Lab.SetInfraOption("snapshotDays", "13");
+        var confirmations = new HashSet<string>();
 
         foreach (var command in (string[])["Plan", "Plan --since artifacts/earlier.json"])
         {
             var plan = (await JsonOfAsync(command))["plan"]!;
 
-            Assert.Equal([$"--confirm {Lab.ClusterName}"], Texts(plan["confirmations"]));
+            confirmations.Add(Assert.Single(Texts(plan["confirmations"])));
             Assert.InRange((decimal)plan["cost"]!["before"]!, 1, (decimal)plan["cost"]!["after"]! - 1);
             Assert.Empty(plan["refusals"]!.AsArray());
         }
+
+        Assert.StartsWith("--allow slm-quorum-nightly-", Assert.Single(confirmations));
+        await Lab.MustAsync($"Deploy --dry-run {confirmations.Single()}");
     }
 
     [Fact]

@@ -103,14 +103,13 @@ internal sealed partial class ClusterContent
         bool readEverything = false)
     {
         var content = new ClusterContent();
-        await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
-        if (declared.Count == 0 && content.AppliedRecords.Count == 0 && !readEverything)
-        {
-            content.Add(Kind.User, await client.DefinitionsAsync(Kind.User.Api, cancellation));
-            if (!content.DeclaredLogins.Any()) return null;
-        }
+        var settings = content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
+        if (declared.Count == 0 && !readEverything && !await ManagesAnythingAsync()) return null;
 
-        await content.ReadDefinitionsAsync(client, cancellation);
+        // The requests overlap, but only one response at a time may be added.
+        var definitions = RequestDefinitionsAsync(client, ListedKinds, cancellation);
+        await Task.WhenAll(settings, definitions);
+        foreach (var (kind, response) in await definitions) content.Add(kind, response);
         await content.ReadSynonymsAsync(client, declared, readAllSets: readEverything, cancellation);
 
         var mayRemove = content.AppliedRecords.Keys.Except(declared.Select(definition => definition.Id)).Any();
@@ -127,6 +126,15 @@ internal sealed partial class ClusterContent
         if (mayNeedLicence) await content.ReadLicenceAsync(client, cancellation);
 
         return content;
+
+        async Task<bool> ManagesAnythingAsync()
+        {
+            await settings;
+            if (content.AppliedRecords.Count > 0) return true;
+
+            content.Add(Kind.User, await client.DefinitionsAsync(Kind.User.Api, cancellation));
+            return content.DeclaredLogins.Any();
+        }
     }
 
     /// <summary>Checks whether a definition is still in use. For example, an index may still use a lifecycle policy.</summary>
@@ -168,6 +176,8 @@ internal sealed partial class ClusterContent
 
     private static bool MayDeleteAStream(Definition each) => each.Id.Kind == Kind.Ilm && new Lifecycle(each).DeletesWithoutRollover;
 
+    private static Kind[] ListedKinds => [.. Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms])];
+
     private static bool IsTemplate(Id id) => id.Kind == Kind.Template || id.Kind == Kind.Component;
 
     private static bool IsShardLimit(Id id) => id.Name.EndsWith("_shards_per_node", StringComparison.Ordinal);
@@ -186,8 +196,13 @@ internal sealed partial class ClusterContent
 
     private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation, Kind[]? only = null)
     {
-        var kinds = only ?? [.. Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms])];
-        foreach (var (kind, response) in kinds.Zip(await Concurrently.SelectAsync(kinds, ReadAsync, cancellation))) Add(kind, response);
+        foreach (var (kind, response) in await RequestDefinitionsAsync(client, only ?? ListedKinds, cancellation)) Add(kind, response);
+    }
+
+    private static async Task<IEnumerable<(Kind Kind, JsonObject? Response)>> RequestDefinitionsAsync(
+        ElasticsearchClient client, Kind[] kinds, CancellationToken cancellation)
+    {
+        return kinds.Zip(await Concurrently.SelectAsync(kinds, ReadAsync, cancellation));
 
         async Task<JsonObject?> ReadAsync(Kind kind) =>
             kind == Kind.Script ? await client.StoredScriptsAsync(cancellation) : await client.DefinitionsAsync(kind.Api, cancellation);

@@ -93,7 +93,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     private static async Task<IReadOnlyList<Problem>> CheckDeclarationsAsync(GuardedRun run, string? digest)
     {
-        var check = run.Declarations.CheckAsync(digest, run.Cancellation);
+        var check = run.Declarations.CheckAsync(digest, run.ClusterBeforeTheBuildAsync, run.Cancellation);
         await HeldBackException.IfFolderIsRefusedAsync(check);
         return await check;
     }

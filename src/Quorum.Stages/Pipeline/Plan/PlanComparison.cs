@@ -72,7 +72,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             [
                 .. PlanEffect.If(_earlier.Release != QuorumRelease.Current, $"be the first deployment with Quorum {QuorumRelease.Current}"),
             ],
-            Problems = [.. RetentionGuard.Announce([.. governing, .. ofSnapshots]), .. problems],
+            Problems = [.. RetentionGuard.Announce([.. governing, .. ofSnapshots], settings.Consent), .. problems],
             Notes = [.. declared.Notes, .. checkout.RestartNote(restarts is [] ? null : _earlierManifest)],
             ComparisonNote = ComparisonNote(),
             Differences = DifferencesTo(currentPlan),

@@ -74,7 +74,8 @@ internal sealed class ClusterDeclarations(StageContext context)
     /// <summary>Runs the same checks on the files as Plan does. Deploy calls this before it changes anything.</summary>
     /// <param name="digest">The digest of the image to deploy, or null if the registry does not have it.</param>
     /// <returns>The plan's warnings.</returns>
-    public async Task<IReadOnlyList<Problem>> CheckAsync(string? digest, CancellationToken cancellation)
+    public async Task<IReadOnlyList<Problem>> CheckAsync(
+        string? digest, Func<Task<ProvisionedCluster>> findCluster, CancellationToken cancellation)
     {
         if (_declared.Count == 0) return [];
 
@@ -87,7 +88,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         {
             if (!isNew)
             {
-                cluster = await context.FindClusterAsync(cancellation);
+                cluster = await findCluster();
                 var deployed = await context.DeployedImages.SingleAsync(cancellation);
                 keepsImage = deployed.Image.Digest == digest;
             }

@@ -67,6 +67,9 @@ internal sealed record GuardedRun(
         }
     }
 
+    /// <summary>Finds the cluster once for all checks before the image is built, so that its nodes are asked for a master once.</summary>
+    public Task<ProvisionedCluster> ClusterBeforeTheBuildAsync() => Cached(() => Context.FindClusterAsync(Cancellation));
+
     public Task<StackPlan> StackPlanAsync() => Cached(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
 
     public Task<RollPreview> PreviewRollAsync() => Cached(() => RollPreview.CreateAsync(Context, Results.Cluster, Image, Cancellation));

@@ -149,10 +149,10 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var restore = await Lab.MustAsync("RestoreData --restore-indices orders");
         Lab.Copy.Write("cluster/ilm/lost.json", Ilm.Policy(Ilm.DeletePhase("1s")));
 
-        Assert.Matches("lifecycle policy lost delete .*orders", (await Lab.MustAsync("Plan")).Output);
+        Assert.Matches("lifecycle policy lost: delete.min_age .*orders", (await Lab.MustAsync("Plan")).Output);
         Assert.Matches("(?s)Deploying is not safe.*which affects the existing orders", (await Lab.RunAsync("Deploy")).Output);
         await DetachAsAdvisedAsync(restore);
-        Assert.DoesNotContain("lifecycle policy lost delete", (await Lab.MustAsync("Plan")).Output);
+        Assert.DoesNotContain("lifecycle policy lost: delete.min_age", (await Lab.MustAsync("Plan")).Output);
         await Lab.MustAsync("Deploy");
         await Ilm.WaitForThreePollsAsync();
         Assert.Equal(Ilm.Documents, await Lab.CountAsync("orders"));
