@@ -14,13 +14,19 @@ internal sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction 
 
     /// <summary>Null when there is no such parameter.</summary>
     public Task<string?> ReadAsync(string name, CancellationToken cancellation) =>
+        GetAsync(new() { Name = name, WithDecryption = true }, cancellation);
+
+    /// <summary>Reads a parameter that is not encrypted. The request is that of a record, so a run sends it only once.</summary>
+    public Task<string?> ReadPlainAsync(string name, CancellationToken cancellation) => GetAsync(new() { Name = name }, cancellation);
+
+    private Task<string?> GetAsync(GetParameterRequest request, CancellationToken cancellation) =>
         Sorted(
-            $"ssm:GetParameter {name}",
+            $"ssm:GetParameter {request.Name}",
             async () =>
     {
         try
         {
-            var answer = await ssm.GetParameterAsync(new GetParameterRequest { Name = name, WithDecryption = true }, cancellation);
+            var answer = await ssm.GetParameterAsync(request, cancellation);
             if (answer.Parameter.Type == ParameterType.SecureString) redaction.Add(answer.Parameter.Value);
             return answer.Parameter.Value;
         }

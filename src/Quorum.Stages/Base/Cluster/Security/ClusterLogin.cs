@@ -64,7 +64,7 @@ internal sealed class LoginReader(SecretStore store, SecretNames names)
     /// <exception cref="StageException">A part is missing.</exception>
     public async Task<ClusterLogin?> ReadAsync(ClusterUse use, CancellationToken cancellation)
     {
-        if (await store.ReadAsync(names.TlsState, cancellation) is null) return null;
+        if (await store.ReadPlainAsync(names.TlsState, cancellation) is null) return null;
         var cas = await NeedAsync(names.TrustedCas, $"recreate the parameter: {Advice.ProvisionInfra}", cancellation);
         var (user, parameter) = await UserAsync(use, cancellation);
         var wayOut = user == Superuser
@@ -103,7 +103,7 @@ internal sealed class LoginReader(SecretStore store, SecretNames names)
     {
         // Before that, SSM may still name a user of an earlier cluster that is gone.
         var formed =
-            await store.ReadAsync(TaskSecrets.BootstrappedParameter(names.Path), cancellation)
+            await store.ReadPlainAsync(TaskSecrets.BootstrappedParameter(names.Path), cancellation)
             is not (null or TaskSecrets.NotBootstrapped);
         if (formed
             && use != ClusterUse.Admin
