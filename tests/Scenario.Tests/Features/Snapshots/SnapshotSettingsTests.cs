@@ -76,6 +76,10 @@ public sealed class SnapshotSettingsTests : LabScenario
         foreach (var (interval, name) in intervals.SelectMany(
             _ => (string[])[OwnRepository, BackupRepository], (interval, name) => (interval, name)))
         {
+            // With snapshots of the interval before, the new schedule would need a consent.
+            foreach (var snapshot in (await Lab.GetAsync($"/_snapshot/{name}/_all"))["snapshots"]!.AsArray())
+                await Lab.SendAsync("DELETE", $"/_snapshot/{name}/{snapshot!["snapshot"]}");
+
             var goal = new RepositoryGoal(name, "fs", new Dictionary<string, string?>()) { Schedule = new(interval, Days: 400) };
             var policies = new SnapshotPolicies(client, goal);
             await policies.EnsureAsync([], default);
