@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Features.Declarations;
 using Quorum.Features.History;
 using Quorum.Foundation;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Local;

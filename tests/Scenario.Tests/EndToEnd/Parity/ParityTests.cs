@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Quorum.Base.Clients.Access;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Cluster;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Quorum.Base.Running;
 using Quorum.Features.Inspection;
 using Quorum.Foundation;

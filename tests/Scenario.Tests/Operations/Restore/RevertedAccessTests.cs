@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Quorum.Scenarios.EndToEnd;
 using Quorum.Scenarios.Features.Logins;
-using Quorum.Scenarios.Features.Snapshots;
 
 namespace Quorum.Scenarios.Operations.Restore;
 

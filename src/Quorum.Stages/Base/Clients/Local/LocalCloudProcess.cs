@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json.Serialization;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Input.Settings;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Stack.Graph;
