@@ -113,9 +113,9 @@ public sealed class RefusedFileTests : LabScenario
     }
 
     [Theory]
-    [InlineData(Suffixed, false)]
-    [InlineData(WordList, true)]
-    public async Task Job_WithARefusedFile_ChangesLoginsOnlyIfTheFolderIsAccepted(string path, bool changesLogins)
+    [InlineData(Suffixed)]
+    [InlineData(WordList)]
+    public async Task Job_WithARefusedFile_StillDisablesARemovedPerson(string path)
     {
         await Team.PushAsync(() =>
         {
@@ -126,7 +126,7 @@ public sealed class RefusedFileTests : LabScenario
         AssertRefused(await Team.RunInJobAsync("Deploy"), path);
 
         Assert.Contains("held-back", Lab.LastStepOutputs());
-        Assert.Equal(!changesLogins, await Team.CanLogInAsync("bob"));
+        Assert.False(await Team.CanLogInAsync("bob"));
     }
 
     [Theory]
