@@ -31,7 +31,8 @@ internal static class Graphs
             });
             Add(graph, "aws:ec2/launchTemplate:LaunchTemplate", slot + "-template", new()
             {
-                ["instanceType"] = "m6i.large", ["imageId"] = "ami-1",
+                ["instanceType"] = "m6i.large",
+                ["imageId"] = "ami-1",
             });
             Add(graph, "aws:autoscaling/group:Group", slot + "-group", new()
             {
@@ -48,7 +49,11 @@ internal static class Graphs
     public static void Add(JsonObject graph, string type, string name, JsonObject inputs) =>
         graph["resources"]!.AsArray().Add((JsonNode)new JsonObject
         {
-            ["type"] = type, ["name"] = name, ["urn"] = $"urn:pulumi:test::quorum::{type}::{name}", ["custom"] = true, ["inputs"] = inputs,
+            ["type"] = type,
+            ["name"] = name,
+            ["urn"] = $"urn:pulumi:test::quorum::{type}::{name}",
+            ["custom"] = true,
+            ["inputs"] = inputs,
             ["id"] = name + "-id",
         });
 
