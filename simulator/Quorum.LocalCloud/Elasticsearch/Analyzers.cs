@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>Rejects a template whose mapping refers to an undefined analyzer.</summary>
+/// <summary>Knows which analyzers exist, and rejects a template whose mapping refers to another one.</summary>
 internal static class Analyzers
 {
     /// <summary>The analyzers that Elasticsearch and Elastic's plugins provide.</summary>
@@ -14,6 +14,10 @@ internal static class Analyzers
         "german greek hindi hungarian indonesian irish italian latvian lithuanian norwegian persian portuguese",
         "romanian russian serbian sorani spanish swedish thai turkish",
         "icu_analyzer kuromoji* nori polish smartcn ukrainian");
+
+    /// <param name="settings">The full names of an index's settings.</param>
+    public static bool IsDefined(string name, IEnumerable<string> settings) =>
+        BuiltIn.Contains(name) || settings.Any(key => key.StartsWith($"index.analysis.analyzer.{name}.", StringComparison.Ordinal));
 
     /// <summary>Checks that a component template is valid by itself, and that all stored index templates remain valid with it.</summary>
     public static void ValidateComponent(ClusterState state, string name, JsonNode body)
@@ -34,11 +38,7 @@ internal static class Analyzers
 
     private static void RequireAnalyzersDefined(JsonNode[] parts)
     {
-        var settings = parts.SelectMany(part => RestCall.Flatten(part["template"]?["settings"]))
-            .Select(each => each.Key);
-        var customAnalyzers = settings
-            .Select(key => key.Split('.') is ["index", "analysis", "analyzer", var name, ..] ? name : null)
-            .ToList();
+        var settings = parts.SelectMany(part => RestCall.Flatten(part["template"]?["settings"]).Keys).ToList();
 
         // If several templates map the same field, the later template takes precedence.
         var mapping = new Dictionary<string, string?>();
@@ -48,7 +48,7 @@ internal static class Analyzers
         foreach (var (path, name) in mapping)
         {
             var isAnalyzer = path.Split('.') is ["properties", .., "analyzer" or "search_analyzer"];
-            if (isAnalyzer && name is not null && !BuiltIn.Contains(name) && !customAnalyzers.Contains(name))
+            if (isAnalyzer && name is not null && !IsDefined(name, settings))
                 throw RestError.Argument($"analyzer [{name}] has not been configured in mappings");
         }
     }

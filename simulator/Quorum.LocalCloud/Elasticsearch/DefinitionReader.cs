@@ -122,7 +122,7 @@ internal static class DefinitionReader
         if (template["settings"] is { } settings) template["settings"] = call.Nest(Rest.NewIndexSettings(call, settings));
         foreach (var (path, type) in RestCall.Flatten(template["mappings"]))
             if (path.Split('.') is [.., "properties" or "fields", var field, "type"] and ["properties", ..]
-                && !Accepts(call, FieldTypes, "the field type", $"{type}"))
+                && !AcceptsFieldType(call, $"{type}"))
                 throw new RestError(
                     400,
                     "illegal_argument_exception",
@@ -131,6 +131,8 @@ internal static class DefinitionReader
                         400, "mapper_parsing_exception", $"No handler for type [{type}] declared on field [{field}]").Inner(false)));
         return body;
     }
+
+    public static bool AcceptsFieldType(RestCall call, string type) => Accepts(call, FieldTypes, "the field type", type);
 
     private static bool Accepts(RestCall call, Vocabulary vocabulary, string kind, string name)
     {

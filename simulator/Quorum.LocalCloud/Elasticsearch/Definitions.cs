@@ -45,7 +45,8 @@ internal static class Definitions
     {
         var (settings, components) = (new Dictionary<string, string>(StringComparer.Ordinal), Of(state, Component));
         var parts = AsStrings(template["composed_of"]).Select(name => components.GetValueOrDefault(name)).Append(template);
-        foreach (var (key, value) in parts.SelectMany(part => RestCall.Flatten(part?["template"]?["settings"]))) settings[key] = value!;
+        foreach (var (key, value) in parts.SelectMany(part => RestCall.Flatten(part?["template"]?["settings"], keepsLists: true)))
+            settings[key] = value!;
         return settings;
     }
 

@@ -39,7 +39,7 @@ internal sealed class IndexExpression(RestCall call, Route route)
         {
             if (IsExclusion(position)) isSelected &= !matches(_terms[position][1..]);
             else isSelected |= matches(_terms[position])
-                && (!_terms[position].Contains('*') || (IsVisibleTo(_terms[position], index) && MayUse(name, _terms[position])));
+                && (!_terms[position].Contains('*') || (IsVisibleTo(_terms[position], index, name) && MayUse(name, _terms[position])));
         }
 
         return isSelected;
@@ -52,11 +52,15 @@ internal sealed class IndexExpression(RestCall call, Route route)
             && Rest.FailureStreamOf(index) is { } owner
             && Privileges.Matches(term, owner + Rest.FailuresSelector));
 
-    private bool IsVisibleTo(string wildcard, IndexState index)
+    /// <param name="name">The index name or an alias. A visible alias also leads to an index that is hidden.</param>
+    private bool IsVisibleTo(string wildcard, IndexState index, string name)
     {
+        // Without security, a request for everything lists the indices themselves, and ignores their aliases.
+        var followsAlias = name != index.Name && (call.Caller is not null || _terms is not ["*"]);
+        var isHidden = followsAlias ? Rest.IsHiddenAlias(index.Outline, name) : index.Settings.GetValueOrDefault("index.hidden") == "true";
         var matchesStream = Rest.StreamOf(index) is { } stream && Privileges.Matches(wildcard, stream);
-        var bothStartWithDot = wildcard.StartsWith('.') && index.Name.StartsWith('.');
-        var isVisible = IncludesHidden || matchesStream || bothStartWithDot || index.Settings.GetValueOrDefault("index.hidden") != "true";
+        var bothStartWithDot = wildcard.StartsWith('.') && name.StartsWith('.');
+        var isVisible = IncludesHidden || matchesStream || bothStartWithDot || !isHidden;
         return isVisible && (IncludesClosed || !index.Outline.IsClosed);
     }
 

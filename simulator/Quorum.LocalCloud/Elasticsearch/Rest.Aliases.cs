@@ -9,7 +9,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // The alias APIs. Each index stores its own aliases, and every change is validated against the aliases of all other indices.
 internal sealed partial class Rest
 {
-    private const string ChangeAliasesAction = "indices:admin/aliases", WriteIndexField = "is_write_index";
+    private const string ChangeAliasesAction = "indices:admin/aliases", WriteIndexField = "is_write_index", RemoveIndex = "remove_index";
 
     private static readonly string[] AliasFields =
         [WriteIndexField, "is_hidden", "filter", "index_routing", "search_routing"];
@@ -32,6 +32,8 @@ internal sealed partial class Rest
 
     private static JsonNode? AliasField(IndexOutline outline, string alias, string field) =>
         JsonNode.Parse(outline.Aliases[alias])![field];
+
+    internal static bool IsHiddenAlias(IndexOutline outline, string alias) => $"{AliasField(outline, alias, "is_hidden")}" == "true";
 
     private static IndexState WriteIndexOfAlias(ClusterState state, string alias)
     {
@@ -85,15 +87,17 @@ internal sealed partial class Rest
     }
 
     /// <param name="changed">The indices to be created or changed, by name.</param>
+    /// <param name="removed">The names of the indices that the same change deletes.</param>
     /// <exception cref="RestError">The change would result in conflicting aliases.</exception>
-    private static void RequireConsistentAliases(ClusterState state, Dictionary<string, IndexOutline> changed)
+    private static void RequireConsistentAliases(ClusterState state, Dictionary<string, IndexOutline> changed, params string[] removed)
     {
         var all = changed
             .UnionBy(state.Indices.Select(index => KeyValuePair.Create(index.Name, index.Outline)), i => i.Key)
+            .ExceptBy(removed, index => index.Key)
             .ToList();
         foreach (var alias in changed.Values.SelectMany(outline => outline.Aliases.Keys).Distinct())
         {
-            if (changed.ContainsKey(alias) || WriteIndex(state, alias) is not null)
+            if (changed.ContainsKey(alias) || (WriteIndex(state, alias) is not null && !removed.Contains(alias)))
                 throw IllegalState($"index, alias, and data stream names need to be unique, but [{alias}] is used twice");
 
             var members = all.FindAll(index => index.Value.Aliases.ContainsKey(alias));
@@ -101,7 +105,7 @@ internal sealed partial class Rest
                 .ConvertAll(index => index.Key);
             if (writeIndices.Count > 1)
                 throw IllegalState($"alias [{alias}] has more than one write index [{string.Join(',', writeIndices)}]");
-            if (members.DistinctBy(index => $"{AliasField(index.Value, alias, "is_hidden")}" == "true").Count() > 1)
+            if (members.DistinctBy(index => IsHiddenAlias(index.Value, alias)).Count() > 1)
                 throw IllegalState($"alias [{alias}] has is_hidden set to true on some indices, and not on others");
         }
 
@@ -116,13 +120,21 @@ internal sealed partial class Rest
 
         UpdateOutcome Apply(ClusterState state)
         {
+            // Indices are deleted first, wherever their actions stand, so that an alias can take the name of one.
+            var isRemoval = actions.ToLookup(action => action is JsonObject { Count: 1 } && action[RemoveIndex] is JsonObject);
+            string[] removed = [.. isRemoval[true].SelectMany(action => IndicesOfAction(call, state, action![RemoveIndex]!, aliases: []))
+                .Select(index => index.Name).Distinct()];
             var changed = new Dictionary<string, IndexOutline>();
-            var missing = actions.SelectMany(action => ApplyAliasAction(call, state, action, changed)).ToList();
+            var missing = isRemoval[false].SelectMany(action => ApplyAliasAction(call, state, action, changed, removed)).ToList();
             missingCount = missing.Count;
-            if (changed.Count == 0) throw MissingAliases(missing);
+            if (changed.Count + removed.Length == 0) throw MissingAliases(missing);
 
-            RequireConsistentAliases(state, changed);
-            return model.PutOutlines(call.Node, changed);
+            RequireConsistentAliases(state, changed, removed);
+            return model.WithSingleSave(() =>
+            {
+                var outcome = UpdateEach(removed.Select(name => state.Index(name)!), index => model.DeleteIndex(call.Node, index.Name));
+                return outcome == UpdateOutcome.Done ? model.PutOutlines(call.Node, changed) : outcome;
+            });
         }
     }
 
@@ -131,30 +143,24 @@ internal sealed partial class Rest
 
     /// <returns>The aliases that could not be removed because none of the indices has them.</returns>
     private static List<string> ApplyAliasAction(
-        RestCall call, ClusterState state, JsonNode? action, Dictionary<string, IndexOutline> changed)
+        RestCall call, ClusterState state, JsonNode? action, Dictionary<string, IndexOutline> changed, string[] removed)
     {
         var (kind, details) = action is JsonObject { Count: 1 } one ? one.First() : default;
         if (kind is not ("add" or "remove") || details is null) throw RestError.NotModelled(call, $"the action {kind}");
 
-        var indexNames = Definitions.AsStrings(details["index"] ?? details["indices"]);
         var aliases = Definitions.AsStrings(details["alias"] ?? details["aliases"]);
-        Authorization.Require(
-            call.Caller, ChangeAliasesAction, [.. indexNames.Concat(aliases).Where(name => !name.Contains('*'))]);
-        foreach (var name in indexNames) RequireConcreteIndex(state, name);
-
-        var indices = Find(state, string.Join(',', indexNames)).ToList();
-        if (indices.Exists(index => StreamOf(index) is not null)) throw RestError.NotModelled(call, "a data stream");
-
         var hasChanges = false;
-        foreach (var index in indices)
+        foreach (var index in IndicesOfAction(call, state, details, aliases))
         {
+            if (removed.Contains(index.Name)) throw RestError.IndexNotFound(index.Name);
+
             var outline = changed.GetValueOrDefault(index.Name, index.Outline);
             var newAliases = outline.Aliases.Where(alias => !Matches(aliases, alias.Key)).ToDictionary();
             if (kind == "remove" && newAliases.Count == outline.Aliases.Count) continue;
 
             foreach (var alias in kind == "add" ? aliases : [])
             {
-                RequireFreeForAlias(state, alias);
+                if (!removed.Contains(alias)) RequireFreeForAlias(state, alias);
                 newAliases[alias] = AliasJson(details);
             }
             changed[index.Name] = outline with { Aliases = newAliases };
@@ -163,6 +169,20 @@ internal sealed partial class Rest
 
         if (!hasChanges && $"{details["must_exist"]}" == "true") throw MissingAliases(aliases);
         return hasChanges ? [] : [.. aliases];
+    }
+
+    /// <summary>Authorizes an action on its indices and aliases, and returns the indices.</summary>
+    private static List<IndexState> IndicesOfAction(RestCall call, ClusterState state, JsonNode details, string[] aliases)
+    {
+        var indexNames = Definitions.AsStrings(details["index"] ?? details["indices"]);
+        if (indexNames is []) throw RestError.Argument("One of [index] or [indices] is required");
+
+        Authorization.Require(call.Caller, ChangeAliasesAction, [.. indexNames.Concat(aliases).Where(name => !name.Contains('*'))]);
+        foreach (var name in indexNames) RequireConcreteIndex(state, name);
+        if (aliases is [] && !indexNames.All(IsExplicitName)) throw RestError.NotModelled(call, $"a wildcard in {RemoveIndex}");
+
+        var indices = Find(state, string.Join(',', indexNames)).ToList();
+        return indices.Exists(index => StreamOf(index) is not null) ? throw RestError.NotModelled(call, "a data stream") : indices;
     }
 
     private static void RequireConcreteIndex(ClusterState state, string name)

@@ -104,7 +104,7 @@ internal sealed partial class Rest
         settings["index.hidden"] = "true";
         settings.TryAdd(IndexState.TierSetting, "data_hot");
         var outline =
-            NewOutline(state, stream, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
+            NewOutline(state, stream, request: null, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
 
         // A data stream keeps the lifecycle that it was created with, even if its template changes later.
         if (newest is not null)

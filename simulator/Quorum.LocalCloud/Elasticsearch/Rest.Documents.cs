@@ -125,10 +125,7 @@ internal sealed partial class Rest
         var timeout = call.Time("timeout", DefaultWriteTimeout);
         var wait = WaitFor(call);
         await EnsureIndexAsync(call, write, timeout);
-        Authorization.Require(call.Caller, $"{Bulk}[s]", write.Index);
-        Authorization.Require(call.Caller, write.Action, write.Index);
-        write = world.Do(() => RouteToBackingIndex(call.Node.Cluster, IntoAlias(call, write)));
-        RequireRightToAddFields(call, write);
+        write = world.Do(() => Admit(call, write));
         WriteResult result = default;
         var writing = UntilAsync(
             call,
@@ -136,18 +133,10 @@ internal sealed partial class Rest
             {
                 // A node that was stopped meanwhile no longer coordinates: its client sees the connection end, not an acknowledgement.
                 if (!call.Node.HttpOpen) throw new OperationCanceledException();
-                if (call.Node.Cluster?.Index(write.Index) is not { } index)
-                    return model.HasMaster(call.Node) ? throw RestError.IndexNotFound(write.Index) : null;
-                RequireOpen(index);
-                RequireRouting(index, write.Id, write.Options.Routing);
-                result = model.Write(call.Node, index, write.Id, write.Source, write.Operation, wait, write.Options);
-                if (result is { Outcome: WriteOutcome.Acknowledged, Document.Deleted: false })
-                    MapNewFields(call, index, write.Source);
-                if (result.Outcome == WriteOutcome.Acknowledged && call.Query("refresh") is "" or "true" or "wait_for")
-                    foreach (var copy in result.Group.Copies) copy.Stored?.Refresh();
-                return Refusal(write, result) is { } refusal ? throw refusal
-                    : result.Outcome == WriteOutcome.Acknowledged ? "done"
-                    : null;
+                if (!TryWrite(call, write, wait, ref result)) return null;
+
+                if (call.Query("refresh") is "" or "true" or "wait_for") foreach (var copy in result.Group.Copies) copy.Stored?.Refresh();
+                return "done";
             },
             timeout);
         var done = await TrackWriteTaskAsync(call, () => result.Group, writing);
@@ -170,6 +159,39 @@ internal sealed partial class Rest
             ["_seq_no"] = document.SequenceNumber,
             ["_primary_term"] = document.PrimaryTerm,
         });
+    }
+
+    /// <summary>Authorizes a write, and returns it with the concrete index that it goes to.</summary>
+    private Write Admit(RestCall call, Write write)
+    {
+        Authorization.Require(call.Caller, $"{Bulk}[s]", write.Index);
+        Authorization.Require(call.Caller, write.Action, write.Index);
+        var routed = RouteToBackingIndex(call.Node.Cluster, IntoAlias(call, write));
+        RequireRightToAddFields(call, routed);
+        return routed;
+    }
+
+    /// <summary>Makes one attempt, under the world's lock.</summary>
+    /// <param name="result">Changes only if the attempt reaches the index.</param>
+    /// <returns>True if the write is acknowledged, and false if it has to wait.</returns>
+    private bool TryWrite(RestCall call, Write write, int? wait, ref WriteResult result)
+    {
+        if (call.Node.Cluster?.Index(write.Index) is not { } index)
+            return model.HasMaster(call.Node) ? throw RestError.IndexNotFound(write.Index) : false;
+
+        RequireOpen(index);
+        RequireRouting(index, write.Id, write.Options.Routing);
+        // A block rejects the write before any shard has read the document.
+        var isParsed = write.Operation != WriteOperation.Delete && !index.Blocks(write.Operation);
+        var newMappings = isParsed ? new DocumentParser(index, write.Id, call.Node.Version).Parse(write.Source) : null;
+        result = model.Write(call.Node, index, write.Id, write.Source, write.Operation, wait, write.Options);
+        if (Refusal(write, result) is { } refusal) throw refusal;
+        if (result.Outcome != WriteOutcome.Acknowledged) return false;
+        if (newMappings is null) return true;
+
+        var outline = index.Outline with { Mappings = newMappings };
+        model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [index.Name] = outline });
+        return true;
     }
 
     private static Write IntoAlias(RestCall call, Write write)
@@ -216,15 +238,20 @@ internal sealed partial class Rest
         if (there == "yes") return;
         if (there is null) throw RestError.NoMasterBlock();
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
-        Authorization.RequireOnSingleIndex(call.Caller, "indices:admin/auto_create", write.Index);
-        if (call.Node.Start.Settings.GetValueOrDefault("action.auto_create_index") == "false")
-            throw new RestError(
-                404, "index_not_found_exception", $"no such index [{write.Index}] and [action.auto_create_index] is [false]");
 
-        CheckName(write.Index);
+        RequireAutoCreateAllowed(call, write.Index);
         await UpdateAsync(
             call,
             state => IsNameInUse(state, write.Index) ? UpdateOutcome.Done : CreateIndex(call, state, write.Index, []));
+    }
+
+    private static void RequireAutoCreateAllowed(RestCall call, string name)
+    {
+        Authorization.RequireOnSingleIndex(call.Caller, "indices:admin/auto_create", name);
+        if (call.Node.Start.Settings.GetValueOrDefault("action.auto_create_index") == "false")
+            throw new RestError(404, "index_not_found_exception", $"no such index [{name}] and [action.auto_create_index] is [false]");
+
+        CheckName(name);
     }
 
     /// <summary>The error of a write that no waiting helps; null otherwise.</summary>

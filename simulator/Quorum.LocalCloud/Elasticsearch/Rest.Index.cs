@@ -123,6 +123,7 @@ internal sealed partial class Rest
         if (IsStream(state, name)) return AddBackingIndex(call, state, name);
         var settings = Definitions.SettingsFor(state, name);
         foreach (var (key, value) in given) settings[key] = value;
+        if (request?["mappings"] is JsonObject mappings) MappingCheck.Require(call, mappings, settings.Keys);
         var outline = NewOutline(state, name, request);
         RequireConsistentAliases(state, new() { [name] = outline });
         return CreateIndex(call, name, settings, outline);
@@ -161,7 +162,7 @@ internal sealed partial class Rest
     }
 
     private static Dictionary<string, string?> FlattenIndexSettings(JsonNode? settings) =>
-        RestCall.Flatten(settings).ToDictionary(
+        RestCall.Flatten(settings, keepsLists: true).ToDictionary(
             each => each.Key.StartsWith("index.", StringComparison.Ordinal) ? each.Key : $"index.{each.Key}", each => each.Value);
 
     private static void CheckName(string name)

@@ -29,13 +29,16 @@ internal sealed partial class Rest
         index => new
         {
             aliases = AliasesOf(index),
-            mappings = Mappings.Parse(index.Outline.Mappings),
+            mappings = PrintedMappings(index),
             settings = call.Nest(AllSettings(index)),
             data_stream = ParentStreamOf(index),
         });
 
     private static object MappingsOf(RestCall call, ClusterState state) => Find(state, call)
-        .ToDictionary(index => index.Name, index => new { mappings = Mappings.Parse(index.Outline.Mappings) });
+        .ToDictionary(index => index.Name, index => new { mappings = PrintedMappings(index) });
+
+    /// <summary>Earlier versions of the simulator stored a mapping as it was sent.</summary>
+    private static JsonObject PrintedMappings(IndexState index) => MappingForm.Normalize(Mappings.Parse(index.Outline.Mappings));
 
     private UpdateOutcome PutMappings(RestCall call, ClusterState state)
     {
@@ -43,9 +46,8 @@ internal sealed partial class Rest
         var changed = new Dictionary<string, IndexOutline>();
         foreach (var index in Find(state, call))
         {
-            var mappings = Mappings.Parse(index.Outline.Mappings);
-            Mappings.RequireCompatible(mappings, change);
-            Mappings.Overlay(mappings, change);
+            MappingCheck.Require(call, change, index.Settings.Keys);
+            var mappings = MappingMerge.Update(Mappings.Parse(index.Outline.Mappings), change);
             changed[index.Name] = index.Outline with { Mappings = mappings.ToJsonString() };
         }
 
@@ -54,29 +56,20 @@ internal sealed partial class Rest
         return model.PutOutlines(call.Node, changed);
     }
 
-    private void MapNewFields(RestCall call, IndexState index, string source)
-    {
-        var mappings = Mappings.Parse(index.Outline.Mappings);
-        if (!Mappings.AddDynamicFields(mappings, Mappings.Parse(source))) return;
-
-        var updated = index.Outline with { Mappings = mappings.ToJsonString() };
-        model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [index.Name] = updated });
-    }
-
     /// <summary>Returns the mappings and aliases of a new index. Values in the request override values in the template.</summary>
     /// <param name="indexOrStreamName">The name that the template must match: the index's, or its data stream's.</param>
-    private static IndexOutline NewOutline(ClusterState state, string indexOrStreamName, JsonNode? request)
+    /// <param name="defaults">Values that the template overrides.</param>
+    private static IndexOutline NewOutline(ClusterState state, string indexOrStreamName, JsonNode? request, JsonNode? defaults = null)
     {
         var template = Definitions.TemplateFor(state, indexOrStreamName).Value;
         var components = template is null ? [] : Definitions.Of(state, Definitions.Component);
         var parts = Definitions.AsStrings(template?["composed_of"]).Select(name => components.GetValueOrDefault(name))
-            .Append(template).Select(part => part?["template"]).Append(request);
+            .Append(template).Select(part => part?["template"]).Prepend(defaults).Append(request);
 
-        var mappings = new JsonObject();
+        var mappings = MappingMerge.Compose(parts.Select(part => part?["mappings"]).OfType<JsonObject>());
         var aliases = new Dictionary<string, string>();
         foreach (var part in parts)
         {
-            Mappings.Overlay(mappings, part?["mappings"]);
             foreach (var (alias, options) in part?["aliases"] as JsonObject ?? [])
             {
                 RequireFreeForAlias(state, alias);

@@ -35,6 +35,8 @@ internal sealed partial class Rest
         new("DELETE", "/_cluster/voting_config_exclusions", "cluster:admin/voting_config/clear_exclusions", ClearExclusionsAsync,
             "wait_for_removal"),
         new("GET", "/_tasks", "cluster:monitor/tasks/lists", Here(ListTasks), "actions detailed group_by"),
+        new("GET", "/_tasks/{task}", "cluster:monitor/task/get", Here(GetTask)),
+        new("POST", "/_tasks/{task}/_cancel", "cluster:admin/tasks/cancel", CancelTaskAsync, "wait_for_completion"),
         new("GET", "/_health_report/{indicator?}", "cluster:monitor/health_api", Here(HealthReport), "verbose"),
 
         new("GET", "/_nodes/shutdown", "cluster:admin/shutdown/get", FromState(Shutdowns)),
@@ -123,6 +125,7 @@ internal sealed partial class Rest
         new("GET|POST", "/{index?}/_search", "indices:data/read/search", Here(Search), Searching) { NeedsOpen = true },
         new("GET|POST", "/{index?}/_count", "indices:data/read/search", Here(Count), Searching) { NeedsOpen = true },
         new("POST|PUT", "/{index?}/_bulk", Bulk, BulkAsync, $"{Writing} pipeline"),
+        new("POST", "/_reindex", ReindexTask.Action, ReindexAsync, "refresh wait_for_completion slices"),
         new("GET|POST", "/{index}/_mget", "indices:data/read/mget", Here(MultiGet), "preference realtime _source"),
         new("GET", "/{index}/_doc/{id}", "indices:data/read/get", Here(Get), "preference realtime routing"),
         new("PUT|POST", "/{index}/_doc/{id?}", $"indices:data/write/index {Bulk}", WriteAsync,

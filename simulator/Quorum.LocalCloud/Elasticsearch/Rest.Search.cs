@@ -83,11 +83,17 @@ internal sealed partial class Rest
         foreach (var (group, copy) in groups.Zip(copies))
         {
             if (copy is null) continue;
-            if (copy.UnrefreshedSince is { } since && model.Now - since >= Interval(group.Index)) copy.Refresh();
-            foreach (var document in copy.Visible().Where(match)) hits.Enqueue((group.Index, document));
+            foreach (var document in Searchable(group.Index, copy).Where(match)) hits.Enqueue((group.Index, document));
         }
         var shards = new { total = groups.Length, successful = groups.Length - failed, skipped = 0, failed };
         return new Found(hits, hits.Count, Number(call, json, "size", DefaultHits), shards);
+    }
+
+    /// <summary>Returns the documents that a search sees now. The periodic refresh happens here, when somebody looks.</summary>
+    private IEnumerable<Document> Searchable(IndexState index, StoredCopy copy)
+    {
+        if (copy.UnrefreshedSince is { } since && model.Now - since >= Interval(index)) copy.Refresh();
+        return copy.Visible();
     }
 
     private static bool IsSecuritySearch(RestCall call) => call is { Caller: not null, Path: "/.security/_search" };

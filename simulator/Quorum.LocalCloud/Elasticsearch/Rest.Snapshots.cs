@@ -277,14 +277,16 @@ internal sealed partial class Rest
             return taken is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });
-        return await UntilAsync(
-                call,
-                () => call.Node.Cluster!.Repositories.GetValueOrDefault(call["repository"]!) is { } repository
-                    && repository.Snapshots.Find(each => each.Name == name) is { EndedAt: not null } done
-                        ? RestReply.Of(new { snapshot = DescribeSnapshot(call, repository, done) })
-                        : null,
-                SnapshotTimeout)
-            ?? throw RestError.NoMaster();
+        return await UntilAsync(call, Result, SnapshotTimeout) ?? throw RestError.NoMaster();
+
+        RestReply? Result()
+        {
+            if (call.Node.Cluster!.Repositories.GetValueOrDefault(call["repository"]!) is not { } repository) return null;
+
+            var snapshot = repository.Snapshots.Find(each => each.Name == name)
+                ?? throw new RestError(500, "snapshot_exception", $"[{repository.Name}:{name}] Snapshot was aborted by deletion");
+            return snapshot.EndedAt is null ? null : RestReply.Of(new { snapshot = DescribeSnapshot(call, repository, snapshot) });
+        }
     }
 
     /// <summary>

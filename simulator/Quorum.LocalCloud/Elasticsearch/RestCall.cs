@@ -17,7 +17,7 @@ internal sealed class RestCall(ElasticsearchNode node, HttpRequest request, stri
 
     public ElasticsearchNode Node => node;
     public CancellationToken Cancellation => cancellation;
-    public string Method => request.Method;
+    public string Method { get; } = request.Method;
     public string Path { get; } = request.Path.Value ?? "/";
     public string Body => body;
     public string? Authorization => request.Headers.Authorization;
@@ -95,13 +95,15 @@ internal sealed class RestCall(ElasticsearchNode node, HttpRequest request, stri
     }
 
     /// <summary>Nested or dotted settings as flat names; null resets.</summary>
-    public static Dictionary<string, string?> Flatten(JsonNode? node, string prefix = "")
+    /// <param name="keepsLists">True for index settings, whose lists come back as lists. Other lists are joined with commas.</param>
+    public static Dictionary<string, string?> Flatten(JsonNode? node, string prefix = "", bool keepsLists = false)
     {
         var flat = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var (key, value) in node as JsonObject ?? [])
         {
-            if (value is JsonObject) foreach (var (inner, text) in Flatten(value, $"{prefix}{key}.")) flat[inner] = text;
-            else flat[prefix + key] = value is JsonArray list ? string.Join(",", list) : value?.ToString();
+            if (value is JsonObject) foreach (var (inner, text) in Flatten(value, $"{prefix}{key}.", keepsLists)) flat[inner] = text;
+            else if (value is not JsonArray list) flat[prefix + key] = value?.ToString();
+            else flat[prefix + key] = keepsLists ? SettingLists.ToText(prefix + key, list) : string.Join(",", list);
         }
         return flat;
     }
@@ -117,7 +119,7 @@ internal sealed class RestCall(ElasticsearchNode node, HttpRequest request, stri
             // A name may go on where another ends, as watermark.low.max_headroom does. The rest then keeps its dots.
             for (; parts.Length > 1 && at[parts[0]] is null or JsonObject; parts = parts[1..])
                 at = (JsonObject)(at[parts[0]] ??= new JsonObject());
-            at[string.Join('.', parts)] = value;
+            at[string.Join('.', parts)] = SettingLists.ToJson(value);
         }
         return root;
     }

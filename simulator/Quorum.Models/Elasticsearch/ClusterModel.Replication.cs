@@ -41,10 +41,7 @@ internal sealed partial class ClusterModel
     {
         if (!via.Joined || via.Cluster!.Master is null) return Fail(WriteOutcome.NoMaster);
         var state = via.Cluster;
-        if (
-            group.Index.ReadOnlyAllowDelete && operation != WriteOperation.Delete
-            || group.Index.Settings.GetValueOrDefault("index.blocks.write") == "true")
-            return Fail(WriteOutcome.Blocked);
+        if (group.Index.Blocks(operation)) return Fail(WriteOutcome.Blocked);
         var primary = group.Primary;
         if (!primary.Active || primary.Node!.Process != NodeProcess.Running) return Fail(WriteOutcome.PrimaryInactive);
         if (!Reach(via, primary.Node)) return Fail(WriteOutcome.Stalled);

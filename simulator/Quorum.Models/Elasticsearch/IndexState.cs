@@ -43,6 +43,10 @@ internal sealed class IndexState
     /// <summary>Set by the flood-stage watermark, cleared by it in turn.</summary>
     public bool ReadOnlyAllowDelete => Settings.GetValueOrDefault(BlockSetting) == "true";
 
+    /// <summary>Returns true if a block rejects the operation. A full disk still allows deletions.</summary>
+    public bool Blocks(WriteOperation operation) =>
+        (ReadOnlyAllowDelete && operation != WriteOperation.Delete) || Settings.GetValueOrDefault(WriteBlockSetting) == "true";
+
     public const string BlockSetting = "index.blocks.read_only_allow_delete";
 
     /// <summary>Number of the version that created it; its millions are the major.</summary>

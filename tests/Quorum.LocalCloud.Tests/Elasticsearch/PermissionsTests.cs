@@ -41,6 +41,22 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     }
 
     [Theory]
+    [InlineData(ReadAllRole, "shop", "billing", "indices:data/write/reindex")]
+    [InlineData(ShopOwnerRole, "billing", "shop", "indices:data/read/search")]
+    [InlineData(ShopOwnerRole, "shop", "billing", "indices:data/write/bulk[s]")]
+    [InlineData(ShopOwnerRole, "shop", "new", "indices:admin/auto_create")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Reindex_WithoutAPrivilege_IsDeniedThatAction(string role, string source, string target, string action)
+    {
+        var body = JsonSerializer.Serialize(new { source = new { index = source }, dest = new { index = target } });
+
+        var answer = await cluster.SendAsync(await cluster.NewUserAsync(role), "POST /_reindex", body);
+
+        Assert.Contains($"action [{action}] is unauthorized", answer.Text);
+        Assert.Equal(403, answer.Status);
+    }
+
+    [Theory]
     [InlineData(ShopOwnerRole, "/_settings", "shop")]
     [InlineData(ShopOwnerRole, "/bill*/_settings", "")]
     [InlineData("viewer", "/_settings", "billing shop")]

@@ -126,7 +126,7 @@ public sealed class RestTests
         {
             ("POST", "books/_update/1"),
             ("GET", "_cat/thread_pool"),
-            ("POST", "_reindex"),
+            ("POST", "books/_update_by_query"),
             ("GET", "_cluster/stats"),
             ("POST", "_cluster/reroute"),
             ("GET", "books/_segments"),

@@ -278,6 +278,18 @@ internal sealed class ApiTour(RecordedCluster cluster)
         foreach (var part in new[] { "_alias", "_mapping", "_shard_stores" })
             await cluster.MustSendAsync("GET", $"/books/{part}");
         await cluster.MustSendAsync("PUT", "/copy-books/_block/write");
+        await CallReindexRoutesAsync();
+    }
+
+    private async Task CallReindexRoutesAsync()
+    {
+        const string copy = """{"source":{"index":"books"},"dest":{"index":"reindexed","version_type":"external","pipeline":"_none"}}""";
+        await cluster.MustSendAsync("POST", "/_reindex?refresh=true", copy);
+        var task = (await cluster.SendAsync("POST", "/_reindex?wait_for_completion=false&slices=auto", copy)).Json!["task"];
+        await cluster.MustSendAsync("GET", "/_tasks?actions=*reindex&detailed=true&group_by=none");
+        await cluster.MustSendAsync("POST", $"/_tasks/{task}/_cancel?wait_for_completion=true");
+        await cluster.MustSendAsync("GET", $"/_tasks/{task}");
+        await cluster.MustSendAsync("POST", "/_aliases", """{"actions":[{"remove_index":{"index":"reindexed"}}]}""");
     }
 
     private async Task CallWriteApisAsync(NodeInfo node)

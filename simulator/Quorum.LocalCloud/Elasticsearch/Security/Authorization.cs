@@ -12,7 +12,7 @@ internal static class Authorization
     private static readonly string[] CompositeActions =
     [
         "indices:data/write/bulk", "indices:data/write/index", "indices:data/write/delete", "indices:data/read/mget",
-        "indices:data/read/scroll",
+        "indices:data/read/scroll", ReindexTask.Action,
     ];
 
     /// <summary>The actions whose path takes a single index name. A comma counts as part of the name, and wildcards are rejected.</summary>

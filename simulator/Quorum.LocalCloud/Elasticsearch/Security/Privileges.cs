@@ -22,6 +22,7 @@ internal static class Privileges
     // Each privilege has a list of action patterns. Patterns after the word "but" are exclusions.
     private static readonly (string Name, string Actions)[] Known =
     [
+        ("cancel_task", "cluster:admin/tasks/cancel*"),
         ("monitor_snapshot", SnapshotReadActions),
         ("create_snapshot", $"cluster:admin/snapshot/create {SnapshotReadActions}"),
         ("read_ilm", "cluster:admin/ilm/get cluster:admin/ilm/operation_mode/get"),

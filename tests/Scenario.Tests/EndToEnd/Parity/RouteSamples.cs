@@ -20,6 +20,7 @@ internal static class RouteSamples
         "/_xpack", "/_data_stream", "/_ilm/explain", "/_ilm/move", "/_execute", "/_slm/start", "/_slm/stop", "/_mount",
         "/_ilm/remove", "/_ilm/status", "/_ilm/start", "/_ilm/stop",
         "PUT /_synonyms", "DELETE /_synonyms", // both need delete-by-query
+        "/_reindex", "/_tasks/", // a copy is the only task that simulated nodes can get or cancel
     ];
 
     private static readonly Dictionary<string, RouteSample> Samples = new()
