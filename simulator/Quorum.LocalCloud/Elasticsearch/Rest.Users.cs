@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Known;
 using Quorum.LocalCloud.Elasticsearch.Security;
 using Quorum.Models.Elasticsearch;
 

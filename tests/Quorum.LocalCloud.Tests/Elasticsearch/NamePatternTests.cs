@@ -1,3 +1,4 @@
+using Quorum.Features.Declarations.Known;
 using Quorum.LocalCloud.Elasticsearch.Security;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;

@@ -1,3 +1,5 @@
+using Quorum.Features.Declarations.Known;
+
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
 /// <summary>The authenticated user who sent a request.</summary>

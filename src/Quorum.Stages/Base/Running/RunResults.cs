@@ -21,6 +21,9 @@ internal sealed class RunResults
     /// <summary>True if the run made progress before it ran out of time, so that a new run would get further.</summary>
     public bool CanResume { get; set; }
 
+    /// <summary>True once this run has done a Rollback, which cannot repair an index.</summary>
+    public bool HasRolledBack { get; set; }
+
     public T? Of<T>() where T : class => (T?)_results.GetValueOrDefault(typeof(T));
 
     /// <summary>Stores a result and replaces any previous result of the same type.</summary>

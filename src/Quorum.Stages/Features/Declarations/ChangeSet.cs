@@ -7,7 +7,7 @@ namespace Quorum.Features.Declarations;
 /// What Deploy does with a definition. <see cref="Release"/> makes Quorum stop managing the definition, without deleting it.
 /// <see cref="Leave"/> reports a manual change, without reverting it.
 /// </summary>
-internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave }
+internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave, Rebuild }
 
 internal sealed record Change(
     Verb Verb, Id Id, Definition? Wanted, Definition? Stored, AppliedRecord? LastApplied, string? Why = null)
@@ -128,6 +128,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         foreach (var definition in declared) after[definition.Id] = definition;
         RequireNoProblems(content, declared, after, profiles);
 
+        declared = [.. declared.Where(definition => definition.Id.Kind != Kind.Index)];
         var declaredIds = declared.Select(definition => definition.Id).ToList();
         var puts = declared.Select(definition => ForDeclared(definition, content)).OfType<Change>()
             .Select(change => change with { Note = ExistingIndices.NoteOn(change, content, after.Values) })

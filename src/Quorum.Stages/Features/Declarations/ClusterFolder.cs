@@ -54,7 +54,7 @@ internal static class ClusterFolder
         foreach (var hidden in TemplatePriority.FindHidden(templates, templates)) findings.Refuse(hidden);
 
         findings.ThrowIfErrors();
-        return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.InApplyOrder, definition.Id.Kind))];
+        return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.WithFiles, definition.Id.Kind))];
     }
 
     /// <summary>Returns warnings about file content that is valid but may be a mistake.</summary>

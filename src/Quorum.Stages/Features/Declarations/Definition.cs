@@ -49,6 +49,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
 
     public long Priority => long.TryParse($"{Body["priority"]}", out var priority) ? priority : 0;
 
+    /// <summary>The settings, mappings and aliases that an index gets from this definition, or null.</summary>
+    public JsonNode? IndexBody => Id.Kind == Kind.Index ? Body : Body["template"];
+
     /// <summary>The definitions that this one refers to by name, except those that it marks as optional.</summary>
     public IEnumerable<Id> References
     {
@@ -57,7 +60,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
             if (Id.Kind == Kind.User || Id.Kind == Kind.UnmanagedUser) return IdsIn(Kind.Role, "roles");
             if (Id.Kind == Kind.Pipeline) return CalledPipelines().Concat(StoredScripts.CallsIn(Body).Select(call => call.Script));
             if (Id.Kind == Kind.Ilm) return AwaitedSnapshotPolicies();
-            if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return TemplateReferences();
+            if (Id.Kind == Kind.Template || Id.Kind == Kind.Component || Id.Kind == Kind.Index) return TemplateReferences();
             return [];
         }
     }
@@ -118,7 +121,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
 
     private IEnumerable<Id> TemplateReferences()
     {
-        var settings = JsonTree.Leaves(Body["template"]?["settings"]);
+        var settings = JsonTree.Leaves(IndexBody?["settings"]);
         var usedBySettings = settings
             .SelectMany(leaf => JsonTree.Texts(leaf.Value).Select(value => ReferenceInSetting(leaf.Path, value)))
             .OfType<Id>();

@@ -19,6 +19,7 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
         [Kind.Component] = $"template{{}}! {CommonFields}",
         [Kind.Template] = "index_patterns! template{} composed_of priority data_stream{} allow_auto_create "
             + $"ignore_missing_component_templates {CommonFields}",
+        [Kind.Index] = IndexFileReview.Fields,
         [Kind.Synonyms] = SynonymsReview.Fields,
         [Kind.Script] = ScriptReview.Fields,
         [Kind.Slm] = SnapshotPolicyReview.Fields,
@@ -43,6 +44,7 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
         if (id.Kind == Kind.Ilm) new LifecycleReview(file, _fields).Check(body["policy"]!);
         if (id.Kind == Kind.Slm) new SnapshotPolicyReview(file, _fields, version).Check(body);
         if (id.Kind == Kind.Role) new RoleReview(file, _fields).Check(body);
+        if (id.Kind == Kind.Index) new IndexFileReview(file).Check(id.Name, body.AsObject());
         if (id.Kind == Kind.Synonyms) new SynonymsReview(file, _fields).Check(body.AsObject());
         if (id.Kind == Kind.Script) new ScriptReview(file, _fields).Check(body["script"]!);
         CheckPatterns(definition);

@@ -25,7 +25,8 @@ internal sealed class DefinitionValidator
         {
             if (!content.IsAppliedUnchanged(definition)) Check(definition, present);
             present[definition.Id] = definition;
-            if (definition.Id.Kind == Kind.Template || IsUsedByUndeclaredTemplate(definition, declared)) CheckReplicas(definition, present);
+            var makesIndices = definition.Id.Kind == Kind.Template || definition.Id.Kind == Kind.Index;
+            if (makesIndices || IsUsedByUndeclaredTemplate(definition, declared)) CheckReplicas(definition, present);
         }
 
         CheckWatermarks(declared, present);
@@ -185,7 +186,8 @@ internal sealed class DefinitionValidator
         var maxReplicas = autoExpand?.Split('-') is [_, var upper] ? upper : fixedCount;
         if (maxReplicas != "0") return;
 
-        const string problem = "this template's indices get no replica, so they would fail the smoke test and halt every roll";
+        var subject = template.Id.Kind == Kind.Index ? "this index's shards" : "this template's indices";
+        var problem = $"{subject} get no replica, so they would fail the smoke test and halt every roll";
         Add(Warnings, template, problem, "set at least one replica");
     }
 
@@ -222,7 +224,7 @@ internal sealed class DefinitionValidator
     private static IEnumerable<string> Patterns(Definition template) => JsonTree.Texts(template.Body["index_patterns"]);
 
     private static IEnumerable<(string Name, string Value)> Settings(Definition definition) =>
-        from leaf in JsonTree.Leaves(definition.Body["template"]?["settings"])
+        from leaf in JsonTree.Leaves(definition.IndexBody?["settings"])
         where leaf.Value is not (null or JsonObject)
         let name = leaf.Path.StartsWith("index.", StringComparison.Ordinal) ? leaf.Path : $"index.{leaf.Path}"
         select (name, $"{leaf.Value}");

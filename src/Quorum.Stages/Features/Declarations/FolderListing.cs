@@ -61,7 +61,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     private static bool MayBeMisplacedUsers(string path, List<string> paths)
     {
         var hasUsersFile = paths.Exists(each => Path.ChangeExtension(each, null) == Kind.User.Folder);
-        var isInKnownFolder = Kind.InApplyOrder.Any(kind => !kind.SharesOneFile && path.Split('/')[0] == kind.Folder);
+        var isInKnownFolder = Kind.WithFiles.Any(kind => !kind.SharesOneFile && path.Split('/')[0] == kind.Folder);
         return path.Contains(Kind.User.Folder, StringComparison.OrdinalIgnoreCase) && !(hasUsersFile && isInKnownFolder);
     }
 
@@ -114,7 +114,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         var profile = profiles.ProfileOf(stem);
         var withoutProfile = profile is null ? stem : stem[..^(profile.Length + 1)];
         var parts = withoutProfile.Split('/');
-        var kind = Array.Find(Kind.InApplyOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
+        var kind = Array.Find(Kind.WithFiles, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
         if (kind is not null && (isSource || kind.IsPlainTextFile(path))) return new(path, kind, parts[^1], profile);
 
         findings.Refuse(path, null, "Quorum does not recognize this file's name or location", $"{RemedyForUnrecognized(path, parts)}");
@@ -125,7 +125,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     private Remedy RemedyForUnrecognized(string path, string[] parts)
     {
-        var plainTextKind = Array.Find(Kind.InApplyOrder, kind => kind.IsPlainTextFile(path));
+        var plainTextKind = Array.Find(Kind.WithFiles, kind => kind.IsPlainTextFile(path));
         if (plainTextKind is null && !HasExtension(Extensions, path))
             return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of cluster/";
 
@@ -140,10 +140,10 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
             return $"if it is a {plainTextKind.Noun}, move it to {plainTextKind.Folder}/; if it is a note, end its name with .md; "
                 + "otherwise move it out of cluster/";
 
-        if (parts is [var name] && Array.Find(Kind.InApplyOrder, kind => kind.Folder == name) is { } suggestion)
+        if (parts is [var name] && Array.Find(Kind.WithFiles, kind => kind.Folder == name) is { } suggestion)
             return SeparateFilesRemedy(suggestion);
 
-        var folders = Kind.InApplyOrder.Where(kind => !kind.SharesOneFile).Select(kind => $"{kind.Folder}/");
+        var folders = Kind.WithFiles.Where(kind => !kind.SharesOneFile).Select(kind => $"{kind.Folder}/");
         return $"use one of these locations: settings.json, users.yml, {Words.List(folders)}";
     }
 

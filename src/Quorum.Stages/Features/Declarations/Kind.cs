@@ -23,6 +23,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
             MaxBytes = LargeFileLimit,
         },
         Template = new("index-templates", "index template", "/_index_template", "index_template") { MaxBytes = LargeFileLimit },
+        Index = new("indices", "index", Api: "") { MaxBytes = LargeFileLimit },
         Slm = new("slm", "snapshot policy", "/_slm/policy", "policy"),
         Role = new("roles", "role", "/_security/role"),
         User = new("users", "user", "/_security/user"),
@@ -38,6 +39,9 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
 
     /// <summary>The order in which the kinds are applied. Each comes after the kinds that it may refer to.</summary>
     public static readonly Kind[] InApplyOrder = [Setting, Slm, Ilm, Synonyms, Script, Pipeline, Component, Template, Role, User];
+
+    /// <summary>The kinds that have files. An index holds data, so it is applied last, and by rules of its own.</summary>
+    public static readonly Kind[] WithFiles = [.. InApplyOrder, Index];
 
     public static readonly string[] ServerGeneratedFields =
     [

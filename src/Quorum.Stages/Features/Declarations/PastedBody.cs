@@ -94,6 +94,7 @@ internal static class PastedBody
         if (kind == Kind.Role)
             return name is not ("metadata" or "global") && RoleArrayFields.Any(list => map[list] is JsonArray);
         if (kind == Kind.Pipeline) return map["processors"] is JsonArray;
+        if (kind == Kind.Index) return name is not ("settings" or "mappings") && (map["mappings"] ?? map["settings"]) is JsonObject;
         if (kind == Kind.Template) return map["index_patterns"] is JsonArray;
         return map["policy"] is JsonObject;
     }

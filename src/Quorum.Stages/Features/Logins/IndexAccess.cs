@@ -8,12 +8,14 @@ namespace Quorum.Features.Logins;
 /// <param name="roleDefinitions">All roles as they are stored in the cluster, including changes made by hand.</param>
 internal sealed class IndexAccess(JsonNode? roleDefinitions)
 {
+    private const string ReadActions = "indices:data/read/";
+
     private static readonly string[] ReadPrivileges = ["all", "read"],
         WritePrivileges = ["all", "write", "index", "create", "create_doc", "delete"];
 
     public string Describe(IReadOnlyList<string> roles)
     {
-        var text = $"reads {Patterns(roles, ReadPrivileges, "indices:data/read/")}; "
+        var text = $"reads {Patterns(roles, ReadPrivileges, ReadActions)}; "
             + $"writes {Patterns(roles, WritePrivileges, "indices:data/write/")}";
         var runAsUsers = roles.SelectMany(role => Texts(roleDefinitions?[role]?["run_as"])).ToList();
         if (runAsUsers.Count > 0) text += $"; may run as {Words.List(runAsUsers)}";
@@ -22,14 +24,17 @@ internal sealed class IndexAccess(JsonNode? roleDefinitions)
         return unknown.Count == 0 ? text : $"{text}; the cluster lists no role {Words.List(unknown)}";
     }
 
-    private string Patterns(IReadOnlyList<string> roles, string[] privilegeNames, string actionPrefix)
+    public static IEnumerable<string> ReadPatternsOf(JsonNode? role) => PatternsOf(role, ReadPrivileges, ReadActions);
+
+    private string Patterns(IReadOnlyList<string> roles, string[] privilegeNames, string actionPrefix) =>
+        Words.List(roles.SelectMany(role => PatternsOf(roleDefinitions?[role], privilegeNames, actionPrefix)).Distinct(), none: "nothing");
+
+    private static IEnumerable<string> PatternsOf(JsonNode? role, string[] privilegeNames, string actionPrefix)
     {
-        var patterns = from role in roles
-                       from entry in roleDefinitions?[role]?["indices"] as JsonArray ?? []
-                       where Texts(entry["privileges"]).Any(Allows)
-                       from pattern in Texts(entry["names"])
-                       select pattern;
-        return Words.List(patterns.Distinct(), none: "nothing");
+        return from entry in role?["indices"] as JsonArray ?? []
+               where Texts(entry["privileges"]).Any(Allows)
+               from pattern in Texts(entry["names"])
+               select pattern;
 
         // Elasticsearch treats an action name in a role as a prefix. For example, both "indices:data/" and "indices:data/read/search" grant
         // some read access.
@@ -38,5 +43,6 @@ internal sealed class IndexAccess(JsonNode? roleDefinitions)
             || FileSystemName.MatchesSimpleExpression($"{privilege}*", actionPrefix);
     }
 
-    private static IEnumerable<string> Texts(JsonNode? list) => (list as JsonArray ?? []).Select(item => $"{item}");
+    private static IEnumerable<string> Texts(JsonNode? list) =>
+        list is JsonValue ? [$"{list}"] : (list as JsonArray ?? []).Select(item => $"{item}");
 }

@@ -9,7 +9,7 @@ namespace Quorum.Features.Retentions;
 /// <param name="Subject">What changes, such as "lifecycle policy keep".</param>
 internal sealed partial record GoverningChange(string Id, string Subject, RetentionTerms Before, RetentionTerms After)
 {
-    private const int HashLength = 6, MaxListed = 5;
+    private const int MaxListed = 5;
 
     /// <summary>The existing indices, data streams or snapshots that the definition applies to.</summary>
     public IReadOnlyList<string> Data { get; init; } = [];
@@ -18,7 +18,7 @@ internal sealed partial record GoverningChange(string Id, string Subject, Retent
     public bool IsHold { get; init; }
 
     /// <summary>The name approves only this step from one value to another. It has only characters that a job's input accepts.</summary>
-    public string Name => $"{NotInAName.Replace(Id, "-")}-{ShortHash.Of(Id, Before.Hash, After.Hash)[..HashLength]}";
+    public string Name => Consent.NameOf(NotInAName.Replace(Id, "-"), Id, Before.Hash, After.Hash);
 
     public bool IsOnlyLongerNow => RetentionRule.Default.IsHarmless(After, Before);
 

@@ -9,6 +9,7 @@ using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.Capacity;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Kibana;
 using Quorum.Features.Smoke;
 using Quorum.Rollout;
@@ -37,6 +38,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         var (client, expected) = await ExpectationAsync(digest: null, TasksOf(tasksRead), cancellation);
         var ecsReadError = (await tasksRead).ReadError;
         var seen = await ObserveAsync(client, expected, cancellation);
+        var indices = ReadIndexFaultsAsync(client, seen, cancellation);
         var (lastRoll, isInProgress) = await cluster.Site.LastRollAsync(cancellation);
 
         var unfinished = new ShapeChange(context, cluster).DescribeUnfinished(PendingRoleChanges(seen));
@@ -59,8 +61,11 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         symptoms = symptoms with
         {
             IsBeingChanged = isInProgress && !holdsLock,
+            IndexFaults = (await indices).Value ?? [],
             UnfinishedChanges = [.. symptoms.UnfinishedChanges, .. status.Reshaping],
         };
+
+        if ((await indices).Error is { } error) status = status with { Errors = [.. status.Errors, $"the declared indices: {error}"] };
 
         var problems = ProblemList.Of(symptoms, status.UnderWay);
         status = status with
@@ -157,6 +162,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// <returns>A read-only client, and what the cluster should look like.</returns>
     public Task<(ElasticsearchClient Client, SmokeExpectation Expected)> ExpectationAsync(string? digest, CancellationToken cancellation) =>
         ExpectationAsync(digest, TasksAsync(cancellation), cancellation);
+
+    private async Task<Reading<List<DiagnosedProblem>>> ReadIndexFaultsAsync(
+        ElasticsearchClient client, SmokeObservation seen, CancellationToken cancellation) =>
+        seen.Nodes.Value is null ? new Skipped("the cluster does not respond") : await IndexFaults.ReadAsync(cluster, client, cancellation);
 
     private async Task<IReadOnlyList<RunningTask>?> TasksAsync(CancellationToken cancellation)
     {

@@ -36,6 +36,7 @@ internal static class Diagnosis
         ShardProblems.DiskFull,
         ShardProblems.Disabled,
         ShardProblems.ConstrainedAllocation,
+        symptoms => symptoms.IndexFaults.ElementAtOrDefault(0),
         ChangeProblems.Unfinished,
         ShardProblems.NotGreen,
         CertificateProblems.Rotating,
@@ -47,5 +48,5 @@ internal static class Diagnosis
     /// Returns every problem that applies, with causes first. Later problems may only be effects of the first.
     /// </summary>
     public static IEnumerable<DiagnosedProblem> All(Symptoms symptoms) =>
-        Detectors.Select(find => find(symptoms)).OfType<DiagnosedProblem>();
+        Detectors.Select(find => find(symptoms)).OfType<DiagnosedProblem>().Concat(symptoms.IndexFaults.Skip(1));
 }

@@ -1,5 +1,6 @@
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
+using Quorum.Features.Declarations.Indices;
 
 namespace Quorum.Features.Status;
 
@@ -34,7 +35,9 @@ internal static class ProblemList
     public static IReadOnlyList<DiagnosedProblem> Of(Symptoms symptoms, IReadOnlyList<WorkRecord> unfinishedCommands)
     {
         var problems = RootProblems(symptoms);
-        if (symptoms.IsBeingChanged) return ProblemsWhileLocked(problems, unfinishedCommands);
+        if (symptoms.IsBeingChanged)
+            return [.. ProblemsWhileLocked(problems, unfinishedCommands), .. symptoms.IndexFaults.Where(IndexFaults.IsOfARebuild)];
+
 
         // The interrupted command is known and will be reported by name, so remove the vaguer problem "a change is not finished".
         if (unfinishedCommands.Any(RollsSlots)) problems.RemoveAll(problem => problem.Name == "unfinished");
@@ -71,6 +74,7 @@ internal static class ProblemList
         bool IsIndependent(string name) => name switch
         {
             "unassigned" or "recovering" => hasAllSlots && !all.Exists(other => other.IsLasting),
+            _ when IndexFaults.Includes(name) => true,
             "former-ca" => symptoms.Rotation is null,
             "not-joined" => knowsNodes && !all.Exists(other => other.Name == "other-cluster"),
 
@@ -102,7 +106,7 @@ internal static class ProblemList
         var name = problem.Name;
         var fixScope = UnfinishedWorkRules.ProblemsFixedBy(work);
         if (fixScope == FixableProblems.Everything) return true;
-        if (name is "rotating" or "former-ca" or "certificate" or "unfinished" or "disabled") return false;
+        if (name is "rotating" or "former-ca" or "certificate" or "unfinished" or "disabled" || IndexFaults.Includes(name)) return false;
         if (fixScope == FixableProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
         if (fixScope == FixableProblems.LostData) return IsAboutLostData(name) && !RestoresOtherIndices(work, name, symptoms);
         if (fixScope == FixableProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")

@@ -1,4 +1,5 @@
 using Quorum.Base.Cluster.Security;
+using Quorum.Base.Running;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Rollout.Observing;
@@ -56,6 +57,9 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 
     /// <summary>The indices that a restore has started but not finished repairing.</summary>
     public IReadOnlyList<string> UnfinishedRepairs { get; init; } = [];
+
+    /// <summary>The declared indices that clients cannot use.</summary>
+    public IReadOnlyList<DiagnosedProblem> IndexFaults { get; init; } = [];
 
     /// <summary>Indices that a full disk has blocked.</summary>
     public IReadOnlyList<string> ReadOnlyIndices { get; init; } = [];

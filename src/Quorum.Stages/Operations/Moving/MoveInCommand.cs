@@ -3,6 +3,7 @@ using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
@@ -68,6 +69,8 @@ internal sealed record MoveInCommand(
             };
             var moved = lifecycles.Released.Where(Request.Selects).Union(startedRound?.FinishedIndices ?? []);
             var problems = await check.RunAsync([.. moved]);
+            var declared = await IndexStore.OpenAsync(run.Context, run.Cancellation);
+            problems.AddRange(await new DeclaredResult(run, client, declared, [.. moved]).RecordAndCheckAsync());
             return ResultCheck.Conclude(run, outcome, problems, (message, remedy) => new MoveRefusedException(message, remedy));
         }
         catch (MoveRefusedException refusal) when (RestoredLifecycles.MayResumeIlmAfter(run, refusal))

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -31,6 +32,9 @@ internal sealed record MovePlan(
 
     /// <summary>The indices that any snapshot of the repository holds.</summary>
     public IReadOnlySet<string> IndicesInAnySnapshot { get; init; } = new HashSet<string>();
+
+    /// <summary>The empty declared indices that the move replaces. <see cref="Target"/> treats them as absent.</summary>
+    public UnwrittenIndices Unwritten { get; init; } = UnwrittenIndices.None;
 
     /// <summary>The snapshot that was taken before the selected one, or null.</summary>
     public SnapshotContent? Previous { get; init; }
@@ -102,6 +106,22 @@ internal sealed record MovePlan(
             .Where(alias => RestoreSelection.IsUserData(alias.Key) && alias.Value.Any(index => MarkOf(index)?.HasAliases != true))
             .Select(alias => alias.Key),
     ];
+
+    /// <summary>
+    /// Without the old cluster's address, its aliases are unknown, so a move of everything replaces every unwritten index.
+    /// </summary>
+    public MovePlan Replacing(UnwrittenIndices unwritten)
+    {
+        var aliases = Originals.SelectMany(index => index.Aliases).Select(alias => alias.Key).Where(alias => !Request.ExcludesAlias(alias));
+        var replaced = OldCluster is null && Request.Indices is ["*"] ? unwritten : unwritten.ReplacedBy([.. Indices, .. aliases]);
+        return this with
+        {
+            Unwritten = replaced,
+            Target = Target.Without(replaced.Names),
+            Primaries = Primaries.ExceptBy(replaced.Names, index => index.Key).SelectMany(index => index).ToLookup(shard => shard.Index),
+            LocalIndices = LocalIndices.ExceptBy(replaced.Names, index => index.Key).ToDictionary(),
+        };
+    }
 
     public MoveMark? MarkOf(string index) => MoveMark.Of(Target.Indices.GetValueOrDefault(index), Source);
 

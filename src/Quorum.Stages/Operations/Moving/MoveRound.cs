@@ -3,6 +3,7 @@ using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Operations.Restore.Choice;
@@ -32,6 +33,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     /// <summary>The indices whose move this round has finished.</summary>
     public IReadOnlyList<string> FinishedIndices { get; private set; } = [];
+
+    private Task<IndexStore> Declared => field ??= IndexStore.OpenAsync(run.Context, run.Cancellation);
 
     private RestoreWatch Watch => new(client, run.Context.Clock, run.Progress);
 
@@ -63,6 +66,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var indices = await MovedIndices.FinishInterruptedAsync();
         var (plan, findings) = await PlanAsync(isPreview: false, indices);
         SourceIndices = [.. plan.Snapshot.Indices, .. plan.OldCluster?.Indices.Keys ?? []];
+        await plan.Unwritten.DeleteAsync(client, await Declared, run.Cancellation);
         var failed = await MovedIndices.RestoreAsync(plan, run.Progress);
         indices = await MovedIndices.RemoveArchivedAsync();
         await RequireNoObstaclesAsync(
@@ -98,11 +102,12 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         run.Progress.Report(new("plan", "reading", Detail: request.From));
         var plan = await new MoveReader(client, source, request, run.Cancellation).ReadAsync(old, knownIndices);
+        plan = plan.Replacing(await UnwrittenIndices.ReadAsync(client, await Declared, plan.Target, run.Cancellation));
         var findings = await MoveFindings.ReadAsync(plan, client, old, run.Context.Artifacts, run.Cancellation);
         List<Obstacle> obstacles = isPreview || request.IsFinalRound
             ? [.. findings.Obstacles, .. findings.LastRoundProblems]
             : findings.Obstacles;
-        foreach (var line in PlanText.Lines(plan, obstacles)) run.Output.Say(line);
+        foreach (var line in PlanText.Lines(plan, obstacles).Concat(plan.Unwritten.Lines)) run.Output.Say(line);
 
         if (obstacles.Count > 0)
         {

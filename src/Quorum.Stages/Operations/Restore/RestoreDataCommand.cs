@@ -6,12 +6,14 @@ using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
 using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Kibana;
 using Quorum.Features.Snapshots;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
+using Quorum.Operations.Restore.Choice;
 using Quorum.Operations.Restore.Lifecycles;
 using Quorum.Operations.Restore.Repair;
 using Quorum.Operations.Restore.Steps;
@@ -117,6 +119,8 @@ internal sealed record RestoreDataCommand(
         };
         problems.AddRange([.. await check.RunAsync([.. inPlace.Repaired, .. plans?.Expected ?? []]), .. plans?.Gaps ?? []]);
         if (plans is not null) problems.AddRange(await new NeededDefinitions(session).CheckAsync(plans));
+        var declared = new DeclaredResult(run, session.Client, session.Declared, [.. plans?.Expected ?? []]) { Prefix = Request.Prefix };
+        problems.AddRange(await declared.RecordAndCheckAsync());
         await session.ClearRecordAsync();
 
         Problem?[] all = [inPlace.DescribeUnrepaired(), plans?.DescribeUnavailable(session.Repository), .. problems];
@@ -194,9 +198,11 @@ internal sealed record RestoreDataCommand(
             await session.OpenSourceAsync(isRealRun);
 
             var target = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
-            var inPlace = await InPlaceRestore.PlanAsync(session, Request, target);
+            var unwritten = await UnwrittenIndices.ReadAsync(session.Client, session.Declared, target, run.Cancellation);
+            var request = await ResolveDeclaredNamesAsync(session, target);
+            var inPlace = await InPlaceRestore.PlanAsync(session, request, target.Without(unwritten.Names));
             var remainingRequest = inPlace.RemainingRequest;
-            var plans = remainingRequest is null ? null : await new RestorePlanner(session).PlanAsync(remainingRequest, target);
+            var plans = remainingRequest is null ? null : await new RestorePlanner(session).PlanAsync(remainingRequest, target, unwritten);
             foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
             if (ReplacesState && FolderAfterRestore.FindRefusal(run) is { } skipped)
                 run.Output.Say($"  skip    cluster/, and fail at the end, because {skipped.What}");
@@ -216,6 +222,15 @@ internal sealed record RestoreDataCommand(
         }
     }
 
+    private async Task<RestoreRequest> ResolveDeclaredNamesAsync(RestoreSession session, RestoreSite target)
+    {
+        if (!Request.Indices.Any(session.Declared.Indices.ContainsKey)) return Request;
+
+        var isOwn = session.IsFromOwnRepository || session.IsFromOwnBackup;
+        var names = new DeclaredNames(session.Declared, await session.CatalogueAsync(), isOwn, session.Run.Cancellation);
+        return await names.ResolveAsync(Request, target.Oldest);
+    }
+
     private async Task<StageOutcome> RepairOnlyAsync(RestoreSession session, InPlaceRestore inPlace)
     {
         await inPlace.RunAsync();
@@ -229,6 +244,8 @@ internal sealed record RestoreDataCommand(
     {
         var run = session.Run;
 
+        await plans.Unwritten.DeleteAsync(session.Client, session.Declared, run.Cancellation);
+        await session.Declared.ExpectReplacementAsync(plans.Replaced.Indices);
         await plans.Replaced.DeleteAsync(session.Client, run.Cancellation);
 
         // Users, templates and settings come first, because the indices may need them.

@@ -1,6 +1,7 @@
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster.Slots;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -17,10 +18,11 @@ internal sealed class RestorePlanner(RestoreSession session)
     private CancellationToken Cancellation => session.Run.Cancellation;
 
     /// <param name="request">What to restore. It excludes existing indices that only need their lost shards repaired.</param>
+    /// <param name="unwritten">The indices that the restore may replace without asking.</param>
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
-    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite target)
+    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite target, UnwrittenIndices unwritten)
     {
-        if (Record is not null && !await ShouldResumeAsync(request, target)) session.IgnoreRecord();
+        if (Record is not null && !await ShouldResumeAsync(request, target.Without(unwritten.Names))) session.IgnoreRecord();
 
         // Delete the existing indices only on the first attempt. When a restore resumes, the indices with those names are already the
         // restored indices, and clients may have written to them.
@@ -33,13 +35,32 @@ internal sealed class RestorePlanner(RestoreSession session)
         var oldestChosen = choice.Parts.Select(part => part.Snapshot).MinBy(snapshot => snapshot.StartTimeInMillis);
         if (Record is null) await catalogue.RequireNewestReadableAsync(request.Snapshot, oldestChosen, Cancellation);
 
-        var plans = await PlansOfAsync(choice, target);
+        unwritten = SelectReplaced(unwritten, request, choice, target);
+        var plans = await PlansOfAsync(choice, target.Without(unwritten.Names));
         if (!session.IsFromOwnRepository) await MountedIndices.RequireNoneAsync(session.Client, plans, Cancellation);
 
         if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
         var state = await new StateRestore(session).PreviewAsync(plans[0]);
         var gaps = await FindGapsAsync(request, plans, catalogue);
-        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis)) { Replaced = replaced, Gaps = gaps };
+        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis))
+        {
+            Replaced = replaced,
+            Unwritten = unwritten,
+            Gaps = gaps,
+        };
+    }
+
+    /// <summary>A snapshot shows no aliases, so in a cluster that has nothing else, a wildcard replaces all unwritten indices.</summary>
+    private static UnwrittenIndices SelectReplaced(
+        UnwrittenIndices unwritten, RestoreRequest request, SnapshotChoice choice, RestoreSite target)
+    {
+        if (request.Prefix != "") return UnwrittenIndices.None;
+
+        var isOtherwiseEmpty = !target.Without(unwritten.Names).Names.Any(RestoreSelection.IsUserData);
+        if (request.IsWholeCluster || (isOtherwiseEmpty && request.Indices.Contains("*"))) return unwritten;
+
+        var arriving = choice.Parts.SelectMany(part => RestoreSelection.Indices(part.Snapshot, part.Request));
+        return unwritten.ReplacedBy([.. arriving.Select(index => index.Name)]);
     }
 
     /// <summary>

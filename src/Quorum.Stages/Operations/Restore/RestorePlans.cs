@@ -1,4 +1,5 @@
 using Quorum.Base.Input.Settings;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Foundation;
@@ -20,6 +21,8 @@ internal sealed record RestorePlans(
 
     public ReplacedData Replaced { get; init; } = ReplacedData.None;
 
+    public UnwrittenIndices Unwritten { get; init; } = UnwrittenIndices.None;
+
     /// <summary>The requested indices that only an earlier snapshot has.</summary>
     public IReadOnlyList<Problem> Gaps { get; init; } = [];
 
@@ -31,6 +34,7 @@ internal sealed record RestorePlans(
         .. LossLines(),
         .. First.Lines(),
         .. Replaced.Lines,
+        .. Unwritten.Lines,
         .. AliasRule.Lines(First),
         .. State.Lines,
         .. All.Skip(1).SelectMany(plan => plan.Lines().Concat(AliasRule.Lines(plan))),

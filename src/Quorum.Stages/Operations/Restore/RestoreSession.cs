@@ -4,6 +4,7 @@ using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
@@ -30,12 +31,13 @@ internal sealed class RestoreSession
     private RestoreRecord? _storedRecords;
 
     private RestoreSession(
-        CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string uuid)
+        CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string uuid, IndexStore declared)
     {
         Run = run;
         Cluster = cluster;
         Client = client;
         ClusterUuid = uuid;
+        Declared = declared;
         Watch = new(client, run.Context.Clock, run.Progress);
         _request = request;
     }
@@ -48,6 +50,8 @@ internal sealed class RestoreSession
 
     /// <summary>The superuser's client.</summary>
     public ElasticsearchClient Client { get; }
+
+    public IndexStore Declared { get; }
 
     public RestoreWatch Watch { get; }
 
@@ -98,7 +102,8 @@ internal sealed class RestoreSession
 
         var login = await cluster.LoginAsync(ClusterUse.Admin, run.Cancellation);
         var nodes = await cluster.NodesAsync(run.Cancellation);
-        var session = new RestoreSession(run, cluster, request, cluster.Connect(login, nodes), uuid)
+        var declared = await IndexStore.OpenAsync(run.Context, run.Cancellation);
+        var session = new RestoreSession(run, cluster, request, cluster.Connect(login, nodes), uuid, declared)
         {
             Source = source,
         };
@@ -151,7 +156,9 @@ internal sealed class RestoreSession
 
         var all = await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
         if (all.Unreadable.Description is { } unreadable) Run.Progress.Warn(unreadable);
-        return _catalogue = _request.FinishedBefore is { } time ? all.FinishedBefore(time) : all;
+        _catalogue = _request.FinishedBefore is { } time ? all.FinishedBefore(time) : all;
+        _catalogue.CreatedByDeploy = Declared.Indices.Values.Where(each => each.IsCreatedByQuorum).Select(each => each.Index).ToHashSet();
+        return _catalogue;
     }
 
     public async Task CloseSourceAsync()

@@ -66,6 +66,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         var (outcome, rolled) = await rollback.RunAsync(run, Name, EcsAlone);
         run.Results.Store(rolled);
+        run.Results.HasRolledBack = true;
         outcome = WithSecretsAdvice(outcome, rollback);
         if (outcome.Result == StageResult.Unchanged)
         {

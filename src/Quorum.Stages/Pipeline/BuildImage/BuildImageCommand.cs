@@ -4,6 +4,7 @@ using Quorum.Base.Clients.Git;
 using Quorum.Base.Clients.Internet;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Images.Content;
@@ -49,6 +50,13 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
+        // This comes before every refusal, because an interrupted rebuild blocks the writes to its index.
+        if (IsPartOfDeployment && await IndexRebuild.IsAnyRecordedAsync(run))
+        {
+            await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
+            await IndexRebuild.EndInterruptedAsync(run);
+        }
+
         var guarded = CreateGuardedRun(run, isPreview: false);
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
 

@@ -7,6 +7,7 @@ using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Certificates;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Features.Images.Kibana;
@@ -88,6 +89,7 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
     /// <returns>A notice that this deployment undoes a newer one, or null.</returns>
     private async Task<string?> CheckBeforeRollAsync()
     {
+        if (await IndexRebuild.IsAnyRecordedAsync(run)) await IndexRebuild.EndInterruptedAsync(run);
         await AllGuards.RequireAsync(_guarded, GuardPoint.Rolling);
         var revertNotice = await removals.DescribeRevertAsync(run.Cancellation);
         await _users.TryEnsureBeforeRollAsync(run.Cancellation);

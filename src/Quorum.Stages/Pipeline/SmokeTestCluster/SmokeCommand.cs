@@ -3,6 +3,7 @@ using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
 using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Images;
 using Quorum.Features.Kibana;
 using Quorum.Features.Smoke;
@@ -103,7 +104,13 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         // Read the expiry dates (of certificates, for example) in parallel with the checks. Parallel requests can share one SSM command on
         // the bastion.
         var expiries = new ExpiryReader(cluster).ReadAsync(run.Cancellation);
+        var reading = IndexFaults.ReadAsync(cluster, client, run.Cancellation);
         var result = await testTask;
+
+        // A rollback of the nodes has worked although an index is unusable, and must not seem to have failed.
+        var faults = await reading;
+        var tolerated = run.Results.HasRolledBack ? faults.Value ?? [] : [];
+        if (faults.NotRead is null && tolerated is []) result = result with { Checks = [.. result.Checks, CheckIndices(faults)] };
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 
@@ -123,6 +130,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         run.Results.Store(result);
         var hasNewNodes = run.Results.Of<RolledCluster>()?.Report is { Created.Count: > 0 };
         outcome = outcome with { Next = hasNewNodes ? (Remedy)Advice.ListNodes : Remedy.None };
+        outcome = outcome.Warn(tolerated.Select(fault => Problem.Warning($"{fault}", fault.Next)));
         return TestsTheCheckout ? outcome : outcome.Warn(await new IndexDependencies(client, run.Cancellation).WarningsAsync());
 
         async Task<SmokeExpectation> RefreshExpectationAsync()
@@ -130,6 +138,13 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             var (_, current) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
             return current with { Version = version };
         }
+    }
+
+    private static CheckResult CheckIndices(Reading<List<DiagnosedProblem>> faults)
+    {
+        var finding = faults.Judge(all => Finding.Of([.. all.Select(fault => $"{fault}")], "each is open, and takes writes"));
+        var remedy = faults.Value is { } found ? Remedy.Join(found.Select(fault => fault.Next)) : Advice.Status;
+        return CheckResult.Of("declared-indices", $"{remedy}", [finding]);
     }
 
     private static async Task<StageOutcome> EvaluateAsync(

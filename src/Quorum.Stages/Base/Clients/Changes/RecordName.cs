@@ -10,6 +10,7 @@ internal static class RecordName
     public const string Deployed = "/roll/deployed";
     public const string DeployedCommit = "/roll/deployed-commit";
     public const string History = "/roll/history";
+    public const string Indices = "/roll/indices";
     public const string KeystoreRemovals = "/roll/keystore-removals";
     public const string LastDrain = "/roll/last-drain";
     public const string Lock = "/roll/lock";

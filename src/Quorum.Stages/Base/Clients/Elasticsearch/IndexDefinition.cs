@@ -5,6 +5,13 @@ namespace Quorum.Base.Clients.Elasticsearch;
 /// <summary>An index's mappings and flat settings, in a format that can be sent back to Elasticsearch.</summary>
 internal sealed record IndexDefinition(JsonObject Mappings, JsonObject Settings)
 {
+    /// <summary>The settings that Elasticsearch manages internally.</summary>
+    public static readonly string[] InternalSettings =
+    [
+        "index.uuid", "index.history.uuid", "index.provided_name", "index.creation_date", "index.version.*",
+        "index.verified_*", "index.routing.allocation.initial_recovery.*",
+    ];
+
     public string? Uuid => this["index.uuid"];
 
     /// <summary>The history UUID, which changes whenever a snapshot is restored over the index.</summary>

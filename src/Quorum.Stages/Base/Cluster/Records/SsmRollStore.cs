@@ -82,16 +82,22 @@ internal sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string pa
     }
 
     /// <summary>
-    /// Deletes the SSM parameters that track the cluster's formation, rolls and deployments. The caller keeps the cluster lock.
+    /// Deletes the SSM parameters that track the cluster's formation, rolls, deployments and indices. The caller keeps the lock.
     /// </summary>
     internal async Task ForgetRecordsAsync(CancellationToken cancellation)
     {
-        string[] records = [RecordName.Bootstrapped, RecordName.Roll, RecordName.LastDrain, RecordName.DeployedCommit, RecordName.Deployed];
+        string[] records =
+        [
+            RecordName.Bootstrapped, RecordName.Roll, RecordName.LastDrain, RecordName.DeployedCommit, RecordName.Deployed,
+            RecordName.Indices,
+        ];
         foreach (var record in records) await _records.DeleteAsync(record, cancellation);
 
         var parameters = new SecretStore(ssm, Redaction.Shared);
-        foreach (var chunk in await parameters.NamesAsync(_records.ParameterOf(RecordName.History), cancellation))
-            await parameters.DeleteAsync(chunk, cancellation);
+        foreach (var path in new[] { RecordName.History, RecordName.Indices }.Select(_records.ParameterOf))
+        {
+            foreach (var chunk in await parameters.NamesAsync(path, cancellation)) await parameters.DeleteAsync(chunk, cancellation);
+        }
     }
 
     /// <summary>Returns which certificates and CAs the slots should use, or null if security is disabled.</summary>

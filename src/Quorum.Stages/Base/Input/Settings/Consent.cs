@@ -8,6 +8,8 @@ namespace Quorum.Base.Input.Settings;
 /// </summary>
 internal sealed class Consent(QuorumSettings settings)
 {
+    private const int HashLength = 6;
+
     private IReadOnlyList<string> Names => settings.Provision.Allow;
 
     /// <summary>A warning if a parameters file has an Allow list.</summary>
@@ -27,6 +29,9 @@ internal sealed class Consent(QuorumSettings settings)
 
     /// <summary>The current command, with <c>--confirm</c> and the cluster's name added.</summary>
     public Advice CommandWithConfirm => Advice.Rerun.With("--confirm", settings.ClusterName);
+
+    /// <summary>Returns a name for <c>--allow</c> that approves only one change, which the given texts identify.</summary>
+    public static string NameOf(string prefix, params IEnumerable<string> change) => $"{prefix}-{ShortHash.Of(change)[..HashLength]}";
 
     /// <param name="confirmation">The value of <c>--confirm</c>, or the user's reply to a prompt.</param>
     public bool Confirms(string? confirmation) => confirmation == settings.ClusterName;

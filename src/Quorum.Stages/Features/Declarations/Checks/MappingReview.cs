@@ -25,6 +25,9 @@ internal sealed class MappingReview(SourceFile file)
         if (parent is not JsonObject map) return;
 
         var fields = (map["properties"] as JsonObject ?? []).Concat(map["fields"] as JsonObject ?? []);
+        foreach (var (name, value) in fields.Where(pair => pair.Value is not JsonObject))
+            file.Refuse(value ?? map, $"the field {name} is not an object", "write a definition such as { \"type\": \"keyword\" }");
+
         foreach (var field in fields.Select(pair => pair.Value).OfType<JsonObject>())
         {
             if (field["type"] is { } type) CheckType(type);

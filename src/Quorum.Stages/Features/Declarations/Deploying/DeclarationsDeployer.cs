@@ -4,6 +4,7 @@ using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
 using Quorum.Features.Declarations.Governing;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Declarations.Simulation;
 using Quorum.Features.Logins;
 using Quorum.Features.Retentions;
@@ -26,6 +27,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
     /// <summary>Decides about the governing changes in a restore. Null in a deployment, where the user's consent does.</summary>
     public RestoreBaseline? Restore { get; init; }
+
+    private List<Change> PostponedIndices =>
+        [.. declared.Where(each => each.Id.Kind == Kind.Index).Select(index => new Change(Verb.Skip, index.Id, index, null, null))];
 
     /// <summary>
     /// Validates the changes from <c>cluster/</c> on the running nodes before the roll. Ignores errors that this deployment may fix.
@@ -110,7 +114,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
             return outcome;
         }
 
-        if (set is null && _appliedBeforeRoll.Count == 0)
+        var store = Restore is null ? await IndexStore.OpenAsync(context, cancellation) : null;
+        if (set is null && _appliedBeforeRoll.Count == 0 && store?.IsEmpty != false)
         {
             await context.Deployed.FinishAsync(StepKind.Definitions, cancellation);
             return outcome;
@@ -133,12 +138,34 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
 
         var done = set.Changes.Where(change => change.ChangesCluster).ToList();
-        await RecordAsync(planned, done, reviewed.Withheld, cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
+
+        // A restore creates no declared index, because an empty one would hide what the snapshot lacks.
+        var ofIndices = PostponedIndices;
+        if (store is not null) (outcome, ofIndices) = await ApplyIndicesAsync(cluster, store, set, outcome, progress, cancellation);
+        done.AddRange(ofIndices.Where(change => change.ChangesCluster));
+        await RecordAsync(planned, done, [.. reviewed.Withheld, .. ofIndices.Except(done)], cancellation);
         if (_programs.Shortfall is { } shortfall) outcome = context.Shortfalls.Add(outcome, shortfall);
 
         return WithChanges(
             outcome, set with { Changes = [.. _appliedBeforeRoll, .. set.Changes] }, [.. _appliedBeforeRoll, .. done], warnings);
+    }
+
+    /// <returns>The outcome with its warnings, and the changes that were made or skipped.</returns>
+    private async Task<(StageOutcome Outcome, List<Change> Changes)> ApplyIndicesAsync(
+        ProvisionedCluster cluster, IndexStore store, ChangeSet applied, StageOutcome outcome, IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        if (!IndexReview.IsNeeded(store, declared, new(applied.After))) return (outcome, []);
+
+        // A key must not keep a permission that its login has lost, for as long as a rebuild takes.
+        if (applied.ChangesCluster) await ReconcileKeysAsync(cluster, outcome, cancellation);
+
+        var indices = new IndexDeployer(cluster, await cluster.ClientAsync(ClusterUse.Admin, cancellation), store, progress, cancellation);
+        await indices.ApplyAsync(declared);
+        foreach (var problem in indices.Problems)
+            outcome = problem.IsWarning ? outcome.Warn(problem) : context.Shortfalls.Add(outcome, problem);
+        return (outcome.Advising(indices.Next), indices.Changes);
     }
 
     /// <returns>Sentences that list the applied changes and the changes that wait for the roll.</returns>
@@ -163,7 +190,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (immediateChanges.ChangesCluster) await applier.ApplyAsync(immediateChanges, cancellation);
 
         var done = immediateChanges.Changes.Where(change => change.ChangesCluster).Except(applier.NotRemoved).ToList();
-        await RecordAsync(set.Changes, done, [.. deferred, .. reviewed.Withheld], cancellation);
+        await RecordAsync(set.Changes, done, [.. deferred, .. reviewed.Withheld, .. PostponedIndices], cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
         var messages = Describe([.. _appliedBeforeRoll, .. done], deferred);

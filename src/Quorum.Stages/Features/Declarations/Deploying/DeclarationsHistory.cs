@@ -34,6 +34,8 @@ internal static class DeclarationsHistory
             yield return existed ? $"update {id}" : $"create {id}";
             var wanted = declared.First(definition => $"{definition.Id}" == id);
             foreach (var line in SnapshotFrequency.LinesFor(wanted)) yield return line;
+            if (existed && wanted.Id.Kind == Kind.Index)
+                yield return "    if that needs a rebuild, Deploy asks first, because writes are rejected during the copy";
             if (!existed || earlierValues is null) continue;
 
             var after = FlatDefinition.Of(wanted);
@@ -44,7 +46,8 @@ internal static class DeclarationsHistory
         foreach (var id in earlierHashes.Keys.Except(hashes.Keys))
         {
             var isUser = id.StartsWith($"{Kind.User.Noun} ", StringComparison.Ordinal);
-            yield return isUser ? $"disable {id}" : $"remove {id}, unless it is in use";
+            if (id.Split(' ') is ["index", _]) yield return $"release {id}, which stays in the cluster";
+            else yield return isUser ? $"disable {id}" : $"remove {id}, unless it is in use";
         }
     }
 

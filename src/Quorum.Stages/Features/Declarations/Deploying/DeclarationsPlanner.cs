@@ -4,6 +4,7 @@ using Quorum.Base.Cluster.Security;
 using Quorum.Base.Input.Settings;
 using Quorum.Features.Declarations.Fit;
 using Quorum.Features.Declarations.Governing;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Declarations.Simulation;
 using Quorum.Features.Images.Config;
 using Quorum.Features.Retentions;
@@ -31,7 +32,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
 
         var (content, readError) = await TryReadAsync(cluster, cancellation);
         if (readError is not null) return PlanWithoutCluster(readError, isNewCluster && readError == NoClusterReason);
-        if (content is null) return DeclaredPlan.Empty;
+        if (content is null) return DeclaredPlan.Empty.With(await ReadIndicesAsync(cluster, new([], []), [], cancellation));
 
         var couldProbeLogins = probesLogins && await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
         List<string> notCompared = couldProbeLogins
@@ -47,12 +48,13 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
 
         var simulationWarnings = await EvaluateRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
-        return new([.. changeSet.Lines()], [.. Warnings(content), .. simulationWarnings], changeSet.ChangesCluster)
+        var plan = new DeclaredPlan([.. changeSet.Lines()], [.. Warnings(content), .. simulationWarnings], changeSet.ChangesCluster)
         {
             SkippedChecks = notCompared,
             Governing = governing,
             UnfixedDifferences = [.. changeSet.Changes.Where(change => !change.ChangesCluster)],
         };
+        return plan.With(await ReadIndicesAsync(cluster, changeSet, notCompared, cancellation));
     }
 
     /// <summary>
@@ -106,6 +108,20 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         }
     }
 
+    private async Task<IndexPlan> ReadIndicesAsync(
+        ProvisionedCluster cluster, ChangeSet set, List<string> notCompared, CancellationToken cancellation)
+    {
+        try
+        {
+            return await IndexPlan.ReadAsync(cluster, declared, set.After, cancellation);
+        }
+        catch (ElasticsearchException failure)
+        {
+            notCompared.Add($"not compared: the declared indices, which Deploy compares before it changes them: {failure.Message}");
+            return IndexPlan.Empty;
+        }
+    }
+
     private DeclaredPlan PlanWithoutCluster(string why, bool isNewCluster)
     {
         if (declared.Count == 0) return DeclaredPlan.Empty;
@@ -137,7 +153,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var problems = FindIncompatibilities(content);
         var mistakes = FindRetentionMistakes(content);
 
-        List<string> refusals = [.. validator.Refusals, .. problems[true]];
+        var ofIndices = IndexRules.FindInFiles(declared, isNewCluster: content is { WasRead: true, Stored.Count: 0 });
+        List<string> refusals = [.. validator.Refusals, .. problems[true], .. ofIndices.Select(refusal => $"{refusal}")];
         if (refusals.Count > 0) throw ClusterFolder.ValidationError([.. refusals, .. mistakes[true]]);
         if (mistakes[true].Any()) throw new RetentionMistakeException(ClusterFolder.ValidationError(mistakes[true]));
 

@@ -54,8 +54,9 @@ internal sealed class CompatibilityCheck
             .. Declared(Kind.Ilm).SelectMany(CheckAwaitedPolicies),
             .. _declared.Select(CheckBuiltInName),
             .. Declared(Kind.Template).Select(priorities.Check),
-            .. DeclaredTemplates.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
-            .. DeclaredTemplates.SelectMany(CheckSynonymSets),
+            .. DeclaredTemplates.Concat(Declared(Kind.Index)).SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
+            .. DeclaredTemplates.Concat(Declared(Kind.Index)).SelectMany(CheckSynonymSets),
+            .. Declared(Kind.Index).Select(index => CheckPlacement(NewIndex.Of(index, _definitionsById))),
             .. indices.Concat(componentIndices).Select(CheckPlacement),
         ]);
     }
@@ -121,10 +122,10 @@ internal sealed class CompatibilityCheck
             IsRefused: true);
     }
 
-    private static int CopiesOf(IndexSettings index)
+    public static int CopiesOf(IndexSettings index)
     {
         var shards = NewIndex.ToNumber(index["index.number_of_shards"]) ?? 1;
-        var replicas = NewIndex.ToNumber(index["index.number_of_replicas"]) ?? 0;
+        var replicas = NewIndex.ToNumber(index["index.number_of_replicas"]) ?? 1;
         return shards * (1 + replicas);
     }
 
@@ -199,7 +200,8 @@ internal sealed class CompatibilityCheck
         if (problem.Source.Location.Length == 0) problem = problem with { Source = index.Template };
 
         var consequence = problem.IsRefused ? "would be red" : "would stay yellow and halt every roll";
-        return problem with { What = $"{problem.What}, so the indices of {index.Template.Id} {consequence}" };
+        var subject = index.Template.Id.Kind == Kind.Index ? $"{index.Template.Id}" : $"the indices of {index.Template.Id}";
+        return problem with { What = $"{problem.What}, so {subject} {consequence}" };
     }
 
     private Incompatibility? CheckRollover(NewIndex index)

@@ -59,7 +59,7 @@ internal sealed class NewIndex
     }
 
     public static IEnumerable<SourcedSetting> SettingsOf(Definition template) =>
-        from leaf in JsonTree.Leaves(template.Body["template"]?["settings"])
+        from leaf in JsonTree.Leaves(template.IndexBody?["settings"])
         where leaf.Value is not JsonObject && leaf.Path.Length > 0
         let name = leaf.Path.StartsWith(Index, StringComparison.Ordinal) ? leaf.Path : Index + leaf.Path
         select new SourcedSetting(name, string.Join(',', JsonTree.Texts(leaf.Value)), template);

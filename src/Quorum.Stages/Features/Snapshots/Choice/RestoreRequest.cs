@@ -28,7 +28,7 @@ internal sealed partial record RestoreRequest(
     internal bool ReplacesExisting { get; init; }
 
     /// <summary>The value of <c>--restore-before</c>, formatted for the command line.</summary>
-    internal string? BeforeText => FinishedBefore?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    internal string? BeforeText => FinishedBefore is { } time ? TextOf(time) : null;
 
     /// <summary>
     /// A hash of all restore options. When an interrupted command is repeated, it uses this key to find its saved progress.
@@ -99,6 +99,9 @@ internal sealed partial record RestoreRequest(
 
         void RefusePrefix(string why) => problems.Add(new("RestorePrefix", request.Prefix, why));
     }
+
+    internal static string TextOf(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     internal static bool IsValidName(string text) => NamePattern().IsMatch(text);
 

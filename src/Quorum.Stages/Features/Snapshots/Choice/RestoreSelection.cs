@@ -185,6 +185,6 @@ internal static partial class RestoreSelection
     [GeneratedRegex(@"^((?<kept>\.[df]s-)|.+-\.[df]s-)(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]
     private static partial Regex BackingPattern();
 
-    [GeneratedRegex("^(quorum-(proof|smoke|restored|refill)|ilm-history)-")]
+    [GeneratedRegex("^(quorum-(proof|smoke|restored|refill|trial)|ilm-history)-")]
     private static partial Regex InternalIndexPattern();
 }

@@ -14,12 +14,21 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
 {
     private const int MaxConcurrency = 8;
 
+    /// <summary>A shard without a segment takes about 250 bytes in a snapshot, and one with a document takes several KiB.</summary>
+    private const int MaxBytesOfAnEmptyShard = 1024;
+
     private readonly HashSet<string> _loadedNames = [];
 
     /// <summary>All snapshots, oldest first.</summary>
     public IReadOnlyList<SnapshotContent> All => all;
 
     public UnreadableSnapshots Unreadable { get; private init; } = new(client, repository);
+
+    /// <summary>
+    /// The indices that Deploy creates before a recovery. A snapshot in which one of them is empty is taken to lack it, so that the
+    /// snapshot does not hide an older one with the documents.
+    /// </summary>
+    public IReadOnlySet<string> CreatedByDeploy { get; set; } = new HashSet<string>();
 
     private DateTimeOffset? Cutoff { get; init; }
 
@@ -112,12 +121,22 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
 
     private bool IsNotLoaded(SnapshotContent snapshot) => !_loadedNames.Contains(snapshot.Snapshot);
 
+    private async Task<SnapshotContent> WithoutEmptyAsync(SnapshotContent snapshot, CancellationToken cancellation)
+    {
+        if (!CreatedByDeploy.Overlaps(snapshot.Indices)) return snapshot;
+
+        var details = (await client.SnapshotContentsAsync(repository, snapshot.Snapshot, cancellation)).Single().IndexDetails;
+        var empty = details.Where(each => each.Value.SizeInBytes < each.Value.ShardCount * MaxBytesOfAnEmptyShard).Select(each => each.Key);
+        return snapshot with { Indices = [.. snapshot.Indices.Except(empty.Where(CreatedByDeploy.Contains))] };
+    }
+
     /// <summary>Loads the contents of the snapshots. A snapshot that was deleted in the meantime stays empty.</summary>
     private async Task ReadAsync(List<SnapshotContent> snapshots, CancellationToken cancellation)
     {
         var names = snapshots.Select(each => each.Snapshot).Where(_loadedNames.Add).ToList();
         var contents = await client.ContentsOfAsync(repository, string.Join(',', names), cancellation).ToListAsync(cancellation);
-        foreach (var content in contents) all[all.FindIndex(each => each.Snapshot == content.Snapshot)] = content;
+        foreach (var content in await Task.WhenAll(contents.Select(each => WithoutEmptyAsync(each, cancellation))))
+            all[all.FindIndex(each => each.Snapshot == content.Snapshot)] = content;
         await Unreadable.AddAsync(names.Except(contents.Select(content => content.Snapshot)), cancellation);
     }
 }

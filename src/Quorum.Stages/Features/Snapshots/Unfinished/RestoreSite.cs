@@ -30,6 +30,9 @@ internal sealed record RestoreSite(
     /// </summary>
     internal IReadOnlyList<string> Placeholders { get; init; } = [];
 
+    /// <summary>What needs the disk space, as a message calls it.</summary>
+    internal string Work { get; init; } = "restore";
+
     /// <summary>The restore rate of each data node, in bytes per second.</summary>
     internal IReadOnlyList<long> RestoreRates { get; init; } = [];
 
@@ -56,6 +59,22 @@ internal sealed record RestoreSite(
         return new(nodes, indices, await names, freeBytes) { LostShardsByIndex = lost, Aliases = await aliases, RestoreRates = [.. rates] };
 
         long UsableBytes(NodeStats node) => (long)(node.DiskAvailableBytes - (node.DiskTotalBytes * (1 - lowWatermark.ShareOn(node))) ?? 0);
+    }
+
+    /// <summary>
+    /// Returns the cluster as it will be without these indices and data streams, and without the aliases that only they have.
+    /// </summary>
+    internal RestoreSite Without(IEnumerable<string> names)
+    {
+        var deleted = names.ToHashSet();
+        deleted.UnionWith([.. Aliases.Where(alias => deleted.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
+        return this with
+        {
+            Names = Names.Except(deleted).ToHashSet(),
+            Indices = Indices.Where(index => !deleted.Contains(index.Key)).ToDictionary(),
+            Aliases = Aliases.Where(alias => !deleted.Contains(alias.Key))
+                .ToDictionary(alias => alias.Key, alias => alias.Value.Except(deleted).ToArray()),
+        };
     }
 
     /// <summary>Returns the indices that ILM may have renamed or may rename, by the names with which they were created.</summary>
@@ -142,7 +161,7 @@ internal sealed record RestoreSite(
         var needed = Needed(snapshot, indices);
         var freeBytes = RoomOf(tier);
         if (needed > freeBytes)
-            return $"the restore needs {Size(needed)} with replicas, but {nodes} have only {Size(freeBytes)} free below the low watermark";
+            return $"the {Work} needs {Size(needed)} with replicas, but {nodes} have only {Size(freeBytes)} free below the low watermark";
 
         var details = indices.Select(index => snapshot.IndexDetails.GetValueOrDefault(index.Name));
         var largestShard = details.Max(detail => detail?.SizeInBytes / Math.Max(1, detail?.ShardCount ?? 1)) ?? 0;

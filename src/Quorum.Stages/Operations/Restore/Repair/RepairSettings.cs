@@ -14,13 +14,6 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
 {
     private const string ReplicasSetting = "index.number_of_replicas", AutoExpand = "index.auto_expand_replicas";
 
-    /// <summary>The settings that Elasticsearch manages internally.</summary>
-    private static readonly string[] InternalSettings =
-    [
-        "index.uuid", "index.history.uuid", "index.provided_name", "index.creation_date", "index.version.*",
-        "index.verified_*", "index.routing.allocation.initial_recovery.*",
-    ];
-
     /// <summary>
     /// The settings that are never restored from a snapshot, because they could make a temporary copy reject or alter documents, or let a
     /// lifecycle policy delete the copy.
@@ -58,7 +51,7 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
         var settings = CurrentSettingsWhere(setting => IsOverriddenInCopies(setting) || current[setting] != copy[setting]);
         var removedSettings = copy.Settings
             .Select(setting => setting.Key)
-            .Where(setting => current[setting] is null && !MatchesAny(InternalSettings, setting))
+            .Where(setting => current[setting] is null && !MatchesAny(IndexDefinition.InternalSettings, setting))
             .ToList();
 
         // Settings that the user has removed since the snapshot go into ignore_index_settings. Elasticsearch does not accept
@@ -73,7 +66,7 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
     private JsonObject CurrentSettingsWhere(Func<string, bool> isWanted)
     {
         var usable = current.Settings.Where(setting => setting.Value is not null && !unsatisfiableFilters.Contains(setting.Key));
-        var wanted = usable.Where(setting => isWanted(setting.Key) && !MatchesAny(InternalSettings, setting.Key));
+        var wanted = usable.Where(setting => isWanted(setting.Key) && !MatchesAny(IndexDefinition.InternalSettings, setting.Key));
         return new(wanted.Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
     }
 

@@ -34,18 +34,13 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
         var indices = target.Indices.Keys.Except(members.Values.SelectMany(names => names)).Where(IsRequestedByAnyName).ToList();
         var streamIndices = streams.SelectMany(stream => byStream[stream]).SelectMany(names => names);
         HashSet<string> deletedNames = [.. indices, .. streams, .. streamIndices];
-        deletedNames.UnionWith([.. target.Aliases.Where(alias => deletedNames.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
 
         var sizes = await client.ShardSizesAsync(cancellation);
         var freedBytes = (await client.ShardsAsync(cancellation))
             .Where(copy => deletedNames.Contains(copy.Index))
             .ToLookup(copy => copy.NodeName, copy => sizes.GetValueOrDefault((copy.Index, copy.Shard)));
-        var stateAfterDeletion = target with
+        var stateAfterDeletion = target.Without(deletedNames) with
         {
-            Names = target.Names.Except(deletedNames).ToHashSet(),
-            Indices = target.Indices.Where(index => !deletedNames.Contains(index.Key)).ToDictionary(),
-            Aliases = target.Aliases.Where(alias => !deletedNames.Contains(alias.Key))
-                .ToDictionary(alias => alias.Key, alias => alias.Value.Except(deletedNames).ToArray()),
             Room = target.Room.ToDictionary(node => node.Key, node => node.Value + freedBytes[node.Key].Sum()),
         };
         return (new(indices, streams), stateAfterDeletion);

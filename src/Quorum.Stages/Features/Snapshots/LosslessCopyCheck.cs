@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 
-namespace Quorum.Operations.Restore.Repair;
+namespace Quorum.Features.Snapshots;
 
 /// <summary>Decides whether reading an index's documents and writing them again gives the same index.</summary>
 internal static class LosslessCopyCheck
@@ -15,12 +15,12 @@ internal static class LosslessCopyCheck
 
         if ($"{source?["enabled"]}" == "false") return "its _source is disabled";
         if (IsSet(source?["excludes"]) || IsSet(source?["includes"]))
-            return "its mapping leaves fields out of _source, and a repair reindexes from _source, so it would lose those fields";
+            return "its mapping leaves fields out of _source, and a copy is made from _source, so it would lose those fields";
         if (!EqualsIgnoreCase(sourceMode, "stored"))
-            return "a repair reindexes from _source, which this index does not store as it was written";
+            return "a copy is made from _source, which this index does not store as it was written";
         if (!EqualsIgnoreCase(indexMode, "standard") && !EqualsIgnoreCase(indexMode, "lookup")) return $"its index.mode is {indexMode}";
         if (HasType(index.Mappings, "semantic_text"))
-            return "a repair reindexes documents, which would recompute the embeddings of its semantic_text fields";
+            return "a copy indexes the documents again, which would recompute the embeddings of its semantic_text fields";
         return null;
     }
 

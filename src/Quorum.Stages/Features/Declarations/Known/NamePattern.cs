@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 
-namespace Quorum.LocalCloud.Elasticsearch.Security;
+namespace Quorum.Features.Declarations.Known;
 
 /// <summary>An index or user name pattern in a role: a literal name, a wildcard, or a Lucene regular expression between slashes.</summary>
 internal sealed partial class NamePattern
@@ -22,7 +23,7 @@ internal sealed partial class NamePattern
     public bool IsValid { get; }
 
     /// <summary>
-    /// False if the regular expression uses an operator that the simulator does not support. Such a pattern matches nothing.
+    /// False if the regular expression uses an operator that this class does not support. Such a pattern matches nothing.
     /// </summary>
     public bool IsModelled => _matches is not null;
 
@@ -41,7 +42,7 @@ internal sealed partial class NamePattern
 
         // A backslash is an escape character only in a name that contains a wildcard.
         var isWildcard = text.AsSpan().ContainsAny('*', '?');
-        return new(name => isWildcard ? Privileges.Matches(text, name) : text == name);
+        return new(name => isWildcard ? FileSystemName.MatchesSimpleExpression(text, name, ignoreCase: false) : text == name);
     }
 
     private static NamePattern ReadExpression(string expression)
