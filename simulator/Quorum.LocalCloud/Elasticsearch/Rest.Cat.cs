@@ -38,7 +38,7 @@ internal sealed partial class Rest
         bool IsSkipped(IndexState index) => index.Outline.IsClosed
             || (call.Node.Version.Major < 8 && call["index"] is null && index.Settings.GetValueOrDefault("index.hidden") == "true");
         object? LastWrite(ShardCopy copy) => copy.Active && !IsSkipped(copy.Group.Index) ? copy.Group.NextSequence - 1 : null;
-        static object? Size(ShardCopy copy) => copy.Active ? new ByteSize(copy.Stored!.Bytes) : null;
+        static object? Size(ShardCopy copy) => copy.Active ? new ByteSize(copy.Stored!.ReportedBytes) : null;
         return CatTable.Make(call, Copies(state, call),
             new("index i idx", c => c.Group.Index.Name),
             new("shard s sh", c => $"{c.Group.Number}"),
@@ -72,9 +72,9 @@ internal sealed partial class Rest
             new("rep r shards.replica", i => i.Replicas),
             new("docs.count dc", i => IfOpen(i, Stored(i, true).Sum(c => c.LiveCount))),
             new("docs.deleted dd", i => IfOpen(i, Stored(i, true).Sum(c => c.Documents.Count - c.LiveCount))),
-            new("store.size ss", i => IfOpen(i, new ByteSize(Stored(i, false).Sum(c => c.Bytes)))),
-            new("pri.store.size", i => IfOpen(i, new ByteSize(Stored(i, true).Sum(c => c.Bytes)))),
-            new("dataset.size", i => IfOpen(i, new ByteSize(Stored(i, true).Sum(c => c.Bytes)))));
+            new("store.size ss", i => IfOpen(i, new ByteSize(Stored(i, false).Sum(c => c.ReportedBytes)))),
+            new("pri.store.size", i => IfOpen(i, new ByteSize(Stored(i, true).Sum(c => c.ReportedBytes)))),
+            new("dataset.size", i => IfOpen(i, new ByteSize(Stored(i, true).Sum(c => c.ReportedBytes)))));
     }
 
     private object CatRecovery(RestCall call, ClusterState state)
@@ -82,8 +82,10 @@ internal sealed partial class Rest
         static object Files(ShardCopy copy) => copy.FileRecovery ? 1 : 0;
         object Percent(ShardCopy copy) => $"{model.Recovered(copy):0.0%}";
         static string? SnapshotOf(ShardCopy copy) => copy.Recovery == RecoveryKind.EmptyStore ? copy.Group.Index.RestoredFrom : null;
+        // A restore copies exactly the bytes that the snapshot lists for the shard.
+        static long Overhead(ShardCopy copy) => SnapshotOf(copy) is not null && copy.Group.Bytes > 0 ? StoredCopy.SegmentOverhead : 0;
         ByteSize Bytes(ShardCopy copy, double share) =>
-            new(copy.FileRecovery || SnapshotOf(copy) is not null ? (long)(copy.Group.Bytes * share) : 0);
+            new(copy.FileRecovery || SnapshotOf(copy) is not null ? (long)((copy.Group.Bytes + Overhead(copy)) * share) : 0);
         var recovered = Copies(state, call).Where(c => c.Node is not null && c.RecoveryEnds > TimeSpan.Zero);
         return CatTable.Make(call, recovered.Where(copy => !call.Flag("active_only") || Recovers(copy)),
             new("index i idx", c => c.Group.Index.Name),

@@ -3,9 +3,6 @@ namespace Quorum.Models.Elasticsearch;
 // Repositories, snapshots, snapshot policies, users and roles. The model stores these only in the cluster state.
 internal sealed partial class ClusterModel
 {
-    /// <summary>The files of a Lucene segment take about this many bytes, however few documents it has.</summary>
-    private const int SegmentOverhead = 2048;
-
     private static readonly ElasticsearchVersion FirstToPauseSnapshots = new(8, 13, 0), FirstToKeepIlmMode = new(8, 7, 0);
 
     /// <summary>Saves the metadata of a snapshot whose shards are all saved, and returns the snapshot as the repository lists it.</summary>
@@ -62,7 +59,7 @@ internal sealed partial class ClusterModel
         });
 
     public static long BytesOf(SnapshotIndex index) => index.Documents.Where(shard => shard.Count > 0)
-        .Sum(shard => SegmentOverhead + shard.Sum(document => (long)document.Source.Length + DocumentOverhead));
+        .Sum(shard => StoredCopy.SegmentOverhead + shard.Sum(document => (long)document.Source.Length + DocumentOverhead));
 
     /// <summary>Returns what a snapshot of these indices would contain now: the live documents of each primary, refreshed or not.</summary>
     public static IReadOnlyList<SnapshotIndex> SnapshotContent(IEnumerable<IndexState> indices)

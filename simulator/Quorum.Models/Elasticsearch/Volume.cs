@@ -84,6 +84,9 @@ internal sealed class Volume(string id)
 /// <summary>One copy of a shard on disk.</summary>
 internal sealed class StoredCopy(Volume volume, string indexUuid, int shard)
 {
+    /// <summary>The files of a Lucene segment take about this many bytes, however few documents it has.</summary>
+    public const int SegmentOverhead = 2048;
+
     private Dictionary<string, Document>? _documents;
 
     // What a search still sees for the ids changed since the last refresh (null: not there).
@@ -108,6 +111,9 @@ internal sealed class StoredCopy(Volume volume, string indexUuid, int shard)
             field = value;
         }
     }
+
+    /// <summary>The size that clients see. That of a restored copy must equal the size of its shard in the snapshot.</summary>
+    public long ReportedBytes => Bytes + (Documents.Count > 0 ? SegmentOverhead : 0);
 
     /// <summary>When it was last part of the replication group, for the retention lease.</summary>
     public TimeSpan LastActive { get; set; }

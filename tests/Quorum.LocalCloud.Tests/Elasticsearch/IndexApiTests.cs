@@ -119,6 +119,8 @@ public sealed class IndexApiTests(SingleNode node) : IClassFixture<SingleNode>
         var details = (await node.MustAsync($"GET {snapshot}?index_details=true"))["snapshots"]![0]!["index_details"]!;
         Assert.InRange((long)details[empty]!["size_in_bytes"]!, 0, 1023);
         Assert.InRange((long)details[written]!["size_in_bytes"]!, 2048, 4096);
+        var store = (await node.MustAsync($"GET /_cat/shards/{written}?format=json&h=store&bytes=b"))[0]!["store"];
+        Assert.Equal($"{details[written]!["size_in_bytes"]}", $"{store}");
     }
 
     [Fact]
