@@ -107,6 +107,7 @@ jobs:
           node-version-file: .node-version
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/install-provider.sh
+      - run: .github/scripts/install-opensearch.sh
       - run: exec ./build.sh TestScheduled --test-part "$PART/10"
         env:
           PART: ${{ matrix.part }}
