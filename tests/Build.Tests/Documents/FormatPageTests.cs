@@ -6,6 +6,7 @@ using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Records;
 using Quorum.Base.Running.Unfinished;
 using Quorum.Base.Stack;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Features.Status;
 using Quorum.Hosting.Reports;
@@ -24,6 +25,7 @@ public sealed class FormatPageTests
     {
         ["roll/deployed"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(LegacyRecord)),
         ["roll/history"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredHistory)),
+        ["roll/indices"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredIndices)),
         ["roll/lock"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.LockText)),
         ["roll/record"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.Wire)),
         ["roll/under-way"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(WorkRecord)),

@@ -8,6 +8,7 @@ using Quorum.Base.Cluster.Security;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running.Unfinished;
 using Quorum.Features.Declarations.Deploying;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Features.History;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
@@ -52,7 +53,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
             var session = await ConnectAsync(request);
             var target = await RestoreSite.ReadAsync(session.Client, Lab.Cancellation);
             target = target with { LostShardsByIndex = lost.ToDictionary(index => index, _ => new int[1]) };
-            return await new RestorePlanner(session).PlanAsync(request, target);
+            return await new RestorePlanner(session).PlanAsync(request, target, UnwrittenIndices.None);
         }
     }
 

@@ -21,6 +21,7 @@ internal static class Situations
         new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "8.17.3")) },
         new("reshape", "Deploy") { SetUp = PrepareSlotReplacementAsync },
         new("cluster-folder", "Deploy") { SetUp = ChangeDeclarationsAsync },
+        new("declare-index", "Deploy") { SetUp = Edit(DeclareAnIndex), OtherCommands = ["Snapshot"] },
         new("typed-option", "Deploy --kibana true") { OtherCommands = ["Snapshot", ShopCommand] },
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
         new("rotate-secrets", "RotateSecrets"),
@@ -56,6 +57,7 @@ internal static class Situations
             OtherCommands = [ShopCommand],
         },
         new("restore-all", $"RestoreData {ConfirmOption}") { SetUp = LoseEverythingAsync, OtherCommands = ["Deploy", ShopCommand] },
+        new("restore-declared", $"RestoreData --restore-indices {Notes}-1") { SetUp = StartADeclaredIndexEmptyAsync },
         new("restore-replace", $"RestoreData --restore-from prod/ --restore-replace true {ConfirmOption}")
         {
             SetUp = CopyAnotherClusterAsync,
@@ -108,6 +110,19 @@ internal static class Situations
             File.WriteAllText(lab.PathOf("cluster/settings.yml"), $"persistent:\n  search.max_buckets: {buckets}");
             File.WriteAllText(lab.PathOf("cluster/users.yml"), $"{name}:\n  read: [{name}-*]");
         }
+    }
+
+    private static void DeclareAnIndex(Lab lab) => lab.Copy.Write($"cluster/indices/{Notes}.yml", "settings: {number_of_shards: 1}");
+
+    /// <summary>Leaves a declared index that was never written to, and a snapshot of an earlier one that has a document.</summary>
+    private static async Task StartADeclaredIndexEmptyAsync(Lab lab)
+    {
+        await lab.SendAsync("PUT", $"/{Notes}-1", $$"""{ "aliases": { "{{Notes}}": {} } }""");
+        await lab.SendAsync("PUT", $"/{Notes}/_doc/1?refresh=true", "{}");
+        await lab.MustAsync("Snapshot");
+        await lab.SendAsync("DELETE", $"/{Notes}-1");
+        DeclareAnIndex(lab);
+        await lab.MustAsync("Deploy");
     }
 
     /// <summary>Takes a snapshot, then deletes the data and an index template, which represents the global state.</summary>

@@ -38,7 +38,6 @@ internal static class ProblemList
         if (symptoms.IsBeingChanged)
             return [.. ProblemsWhileLocked(problems, unfinishedCommands), .. symptoms.IndexFaults.Where(IndexFaults.IsOfARebuild)];
 
-
         // The interrupted command is known and will be reported by name, so remove the vaguer problem "a change is not finished".
         if (unfinishedCommands.Any(RollsSlots)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (unfinishedCommands.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");

@@ -138,12 +138,12 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
 
         var done = set.Changes.Where(change => change.ChangesCluster).ToList();
-        foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
         // A restore creates no declared index, because an empty one would hide what the snapshot lacks.
         var ofIndices = PostponedIndices;
         if (store is not null) (outcome, ofIndices) = await ApplyIndicesAsync(cluster, store, set, outcome, progress, cancellation);
         done.AddRange(ofIndices.Where(change => change.ChangesCluster));
+        foreach (var change in done) progress.Report(new(Title, $"{change}"));
         await RecordAsync(planned, done, [.. reviewed.Withheld, .. ofIndices.Except(done)], cancellation);
         if (_programs.Shortfall is { } shortfall) outcome = context.Shortfalls.Add(outcome, shortfall);
 

@@ -23,7 +23,10 @@ internal sealed class DeclaredNames(IndexStore store, SnapshotCatalogue catalogu
         {
             var candidates = RestoreSelection.Candidates(catalogue.All, request, oldestNodeVersion);
             var newest = await catalogue.FindFirstAsync(candidates, each => HasCompleteCopy(each, record.Index), cancellation);
-            if (isOwnRepository && newest?.Started >= record.Since) return record.Index;
+
+            // A newer index may have got the alias from an application, or from a run that was killed before it could record that.
+            if (isOwnRepository && newest?.Started >= record.Since && IndicesIn(newest, alias, record).First() == record.Index)
+                return record.Index;
 
             // A plain index of that name is the last choice, because a write creates one after the declared index is lost.
             var snapshot = await catalogue.FindFirstAsync(candidates, each => IndicesIn(each, alias, record).Any(), cancellation);

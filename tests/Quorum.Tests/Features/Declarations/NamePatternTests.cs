@@ -1,7 +1,6 @@
 using Quorum.Features.Declarations.Known;
-using Quorum.LocalCloud.Elasticsearch.Security;
 
-namespace Quorum.LocalCloud.Tests.Elasticsearch;
+namespace Quorum.Tests.Features.Declarations;
 
 public sealed class NamePatternTests
 {
