@@ -185,7 +185,13 @@ internal sealed partial class Rest
             version = $"{snapshot.Version}",
             indices = call.Flag("index_names", true) ? snapshot.Indices : null,
             index_details = !call.Flag("index_details") ? null : files.Read(call.Node, repository, snapshot).ToDictionary(
-                index => index.Name, index => new { shard_count = index.Documents.Count, size_in_bytes = ClusterModel.BytesOf(index) }),
+                index => index.Name,
+                index => new
+                {
+                    shard_count = index.Documents.Count,
+                    size_in_bytes = ClusterModel.BytesOf(index),
+                    max_segments_per_shard = Math.Sign(ClusterModel.BytesOf(index)),
+                }),
             data_streams = StreamsOf(snapshot, savedState),
             include_global_state = savedState.Global is not null,
             feature_states = Features(snapshot, savedState).Select(feature => new { feature_name = feature.Key, indices = feature }),

@@ -12,7 +12,7 @@ public sealed class PageNameTests
     /// Matches paths that a run or a team creates, and paths that refer to the image's folder, a bucket, SSM or CloudWatch.
     /// </summary>
     private const string ExternalPathPattern = @"^(artifacts|cluster|config|\.nuke/temp|images/kibana|state|moved|keystore|ilm|roles|ingest"
-        + @"|component-templates|index-templates|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$"
+        + @"|component-templates|index-templates|indices|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$"
         + @"|^\.nuke/parameters\.(second|restored|trial)\.json$"
         + @"|^build/(Migrate|Notify)\.cs$"
         + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy|filebeat|prometheus)\.yml)$"

@@ -28,7 +28,7 @@ internal static class MoveVerification
         if (origins.Any(origin => origin.Snapshot != snapshot))
             return new(index, $"one of its shards was not restored from snapshot {snapshot}", Obstacle.DeleteRemedy(index));
 
-        var restored = new IndexDetail(origins.Count, origins.Sum(origin => origin.BytesTotal));
+        var restored = inSnapshot with { ShardCount = origins.Count, SizeInBytes = origins.Sum(origin => origin.BytesTotal) };
         if (!KnowsSizes(inSnapshot, origins) || restored == inSnapshot) return null;
 
         return new(

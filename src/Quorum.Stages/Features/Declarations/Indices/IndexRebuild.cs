@@ -170,7 +170,9 @@ internal sealed class IndexRebuild(
         Remedy next = $"the old index {source} is hidden, and rejects writes; when you no longer need it, delete it: {delete}";
         try
         {
-            await client.Clock.Delay(ClockLag, cancellation);
+            var wait = new Wait("the nodes' clock", SettleTime, ClockLag / 2, client.Clock);
+            var earliest = Record.Since + ClockLag;
+            await wait.UntilAsync(async () => await LiveIndices.ReadClockAsync(client, cancellation) >= earliest, cancellation);
             var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
             await snapshots.TakeAsync("after-reindex", indices: null, progress, cancellation);
         }

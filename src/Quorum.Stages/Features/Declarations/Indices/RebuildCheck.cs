@@ -28,6 +28,9 @@ internal sealed class RebuildCheck(RestoreSite site, ILookup<string, ShardStatis
     {
         var (index, diff) = step.Live!.Value;
         var documents = Words.Count(primaries[index.Name].Sum(shard => shard.Documents ?? 0), "document");
+
+        // A plan may read no documents, and the statistics count each nested object as one.
+        if (diff.Live.Keys.Any(key => key.IsType && $"{diff.Live[key]}" == "nested")) documents += " and nested objects";
         return $"index {step.Alias} needs a rebuild ({Words.List(diff.Lines, MaxChangesShown)}). It copies {documents} "
             + $"({Words.Size(BytesOf(index))}), and writes are rejected during the copy. Searches keep working";
     }

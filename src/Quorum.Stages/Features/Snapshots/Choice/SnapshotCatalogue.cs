@@ -14,9 +14,6 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
 {
     private const int MaxConcurrency = 8;
 
-    /// <summary>A shard without a segment takes about 250 bytes in a snapshot, and one with a document takes several KiB.</summary>
-    private const int MaxBytesOfAnEmptyShard = 1024;
-
     private readonly HashSet<string> _loadedNames = [];
 
     /// <summary>All snapshots, oldest first.</summary>
@@ -126,7 +123,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
         if (!CreatedByDeploy.Overlaps(snapshot.Indices)) return snapshot;
 
         var details = (await client.SnapshotContentsAsync(repository, snapshot.Snapshot, cancellation)).Single().IndexDetails;
-        var empty = details.Where(each => each.Value.SizeInBytes < each.Value.ShardCount * MaxBytesOfAnEmptyShard).Select(each => each.Key);
+        var empty = details.Where(each => each.Value is { ShardCount: > 0, MaxSegmentsPerShard: 0 }).Select(each => each.Key);
         return snapshot with { Indices = [.. snapshot.Indices.Except(empty.Where(CreatedByDeploy.Contains))] };
     }
 

@@ -14,7 +14,7 @@ public sealed class IndexDiffTests
     [InlineData("settings: {index: {refresh_interval: 5s}}", "settings: {index.refresh_interval: 5s, number_of_shards: 4}")]
     [InlineData("settings: {number_of_shards: 2}", "settings: {number_of_shards: '2'}")]
     [InlineData("mappings: {properties: {a.b: {type: long, index: true}}}", "mappings: {properties: {a: {properties: {b: {type: long}}}}}")]
-    [InlineData("mappings: {properties: {a: {type: object}}}", "mappings: {properties: {a: {properties: {b: {type: long}}}, c: {type: ip}}}")]
+    [InlineData("mappings: {properties: {a: {type: object}}}", "mappings: {properties: {a: {properties: {b: {type: ip}}}, c: {}}}")]
     public void File_ThatTheLiveIndexSatisfies_HasNoDifference(string file, string live) => Assert.Empty(Between(live, file).Lines);
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class IndexDiffTests
     [Fact]
     public void Value_ThatTheFileNoLongerHas_ReturnsToItsDefault_ButAFieldStays()
     {
-        const string earlier = "{settings: {refresh_interval: 5s}, mappings: {properties: {a: {type: text, analyzer: simple}, b: {type: ip}}}}";
+        var earlier = $"settings: {{refresh_interval: 5s}}\n{Fields("a: {type: text, analyzer: simple}, b: {type: ip}")}";
         var marks = IndexDiff.MarksOf(ShapeOf(earlier), ShapeOf(earlier));
 
         var diff = IndexDiff.Between(ShapeOf(earlier), ShapeOf(Fields("a: {type: text}")), marks);
@@ -75,7 +75,7 @@ public sealed class IndexDiffTests
     }
 
     [Theory]
-    [InlineData("a: {type: text, analyzer: x, fields: {k: {type: keyword}}}", "a: {type: ip}", "a: {type: ip, fields: {k: {type: keyword}}}")]
+    [InlineData("a: {type: text, analyzer: x, fields: {k: {type: long}}}", "a: {type: ip}", "a: {type: ip, fields: {k: {type: long}}}")]
     [InlineData("a: {properties: {b: {type: ip}}}", "a: {type: flattened}", "a: {type: flattened}")]
     [InlineData("a: {properties: {b: {type: ip}}}", "a: {type: nested}", "a: {type: nested, properties: {b: {type: ip}}}")]
     [InlineData("a: {type: text, fields: {k: {type: keyword}}}", "a: {properties: {b: {type: ip}}}", "a: {properties: {b: {type: ip}}}")]

@@ -22,7 +22,8 @@ public sealed class DeployTests : IndexScenario
         await Lab.SendAsync("PUT", $"/{Alias}/_doc/1", """{"undeclared":1}""");
 
         Assert.Equal(First, await HolderAsync());
-        Assert.Equal(("5s", "2"), (await SettingAsync(First, "index.refresh_interval"), await SettingAsync(First, "index.number_of_shards")));
+        Assert.Equal("5s", await SettingAsync(First, "index.refresh_interval"));
+        Assert.Equal("2", await SettingAsync(First, "index.number_of_shards"));
         AssertSays(await Lab.MustAsync("Plan"), "would change nothing");
         AssertSays(await Lab.MustAsync("Deploy"), "RollService      Unchanged");
     }

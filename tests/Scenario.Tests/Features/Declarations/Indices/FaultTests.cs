@@ -47,6 +47,38 @@ public sealed class FaultTests : IndexScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Roles_OfTheWorkflows_CanPlanRebuildAndNoticeAFault()
+    {
+        Lab.SetInfraOption("gitHubRepository", "octo-org@1234/octo-repo@5678");
+        await Lab.MustAsync("Deploy");
+        var rebuild = await ChangeTypeAsync(Lab);
+
+        var plan = await Lab.RunAsAsync("nightly", "Plan");
+        var deployment = await Lab.RunAsAsync("deploy", rebuild);
+        await Lab.SendAsync("PUT", $"/{Second}/_block/write");
+        var smoke = await Lab.RunAsAsync("nightly", "Smoke --write-probe false");
+
+        AssertSays(plan, rebuild);
+        AssertSays(smoke, $"{Second} has index.blocks.write");
+        Assert.Equal((true, true, false), (plan.Succeeded, deployment.Succeeded, smoke.Succeeded));
+    }
+
+    [Fact]
+    public async Task Restore_OfASparseIndex_DoesNotTakeItForAnEmptyOne()
+    {
+        Lab.Copy.Write("cluster/indices/notes.yml", "settings: {number_of_shards: 12}");
+        await Lab.MustAsync("Deploy");
+        await Lab.SendAsync("PUT", "/notes/_doc/1", "{}");
+        await Lab.MustAsync("Snapshot");
+        await Lab.SendAsync("DELETE", "/notes-1");
+
+        await Lab.MustAsync("RestoreData --restore-indices notes");
+
+        Assert.Equal(["1 v1"], await SearchAsync("notes"));
+    }
+
+    [Fact]
     public async Task Rollback_OnlyWarnsOfABlockedIndex()
     {
         Lab.Commit("Declare the index");
@@ -108,7 +140,8 @@ public sealed class FaultTests : IndexScenario
         await Lab.RunPrintedAsync(await Lab.RunAsync("Status"), "--allow");
         await Lab.SendAsync("PUT", $"/{Alias}/_doc/new", "{}");
 
-        await SendAdvisedRequestsAsync(await MustFailAsync($"RestoreData --restore-indices {First}", $"{Second} has taken writes meanwhile"));
+        var failed = await MustFailAsync($"RestoreData --restore-indices {First}", $"{Second} has taken writes meanwhile");
+        await SendAdvisedRequestsAsync(failed);
 
         Assert.Equal(documents.Append("new v1"), await SearchAsync());
         await Lab.MustAsync("Deploy");

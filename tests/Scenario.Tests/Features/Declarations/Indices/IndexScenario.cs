@@ -57,7 +57,8 @@ public abstract partial class IndexScenario : LabScenario
     /// <summary>Runs the request of each line of a failed run's advice, in order.</summary>
     internal async Task SendAdvisedRequestsAsync(LabRun run)
     {
-        var requests = PrintedAdvice.AllCommands(run.Output).Where(words => words[0] == "Curl").DistinctBy(words => string.Join(' ', words));
+        var requests = PrintedAdvice.AllCommands(run.Output).Where(words => words[0] == "Curl")
+            .DistinctBy(words => string.Join(' ', words));
         Assert.True(requests.Any(), run.Output);
         foreach (var request in requests) await Lab.MustAsync(request);
     }

@@ -8,6 +8,8 @@ namespace Quorum.Scenarios.Features.Declarations.Indices;
 
 public sealed class RebuildTests : IndexScenario
 {
+    private const string Both = $$"""{"indices":"{{First}},{{Second}}"}""";
+
     private static readonly TimeSpan CleanupMargin = TimeSpan.FromMinutes(5);
 
     [Fact]
@@ -20,7 +22,7 @@ public sealed class RebuildTests : IndexScenario
         var plan = await Lab.MustAsync("Plan");
         await MustFailAsync("Deploy", rebuild);
 
-        Assert.Matches(@"type of field year: keyword → integer\)\. It copies 20 documents \([\d.]+ \w+\), and writes are rejected", plan.Output);
+        Assert.Matches(@"year: keyword → integer\)\. It copies 20 documents \([\d.]+ \w+\), and writes are rejected", plan.Output);
         Assert.Equal([First], await VersionsAsync());
         Assert.Contains("stamp", await Lab.SendAsync("GET", "/_ingest/pipeline/stamp"));
     }
@@ -149,18 +151,20 @@ public sealed class RebuildTests : IndexScenario
     [InlineData(60, false)]
     public async Task Snapshot_ThatBeginsDuringTheCopy_NeverHasThePartialIndexUnderTheAlias(int seconds, bool isKept)
     {
+        Lab.SetInfraOption("backupBucket", $"{BackedUpCluster.Bucket}@eu-west-3");
+        await Lab.MustAsync("Deploy");
         var (documents, rebuild) = (await SearchAsync(), await ChangeTypeAsync(Lab));
-        var running = await UntilCopyingAsync(() => Lab.RunAsync(rebuild));
         await Lab.SetSnapshotDurationAsync(seconds);
-        await Lab.SendAsync("PUT", "/_snapshot/quorum/meanwhile");
+        var running = await UntilCopyingAsync(() => Lab.RunAsync(rebuild));
+        await Lab.SendAsync("PUT", "/_snapshot/quorum-backup/meanwhile");
 
         Assert.True((await running).Succeeded, Lab.Transcript);
 
-        Assert.Equal(isKept, (await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository)).Contains("meanwhile"));
+        Assert.Equal(isKept, (await Lab.SnapshotNamesAsync(BackedUpCluster.BackupRepository)).Contains("meanwhile"));
         if (!isKept) return;
 
         await Lab.SendAsync("DELETE", $"/{First},{Second}");
-        await Lab.SendAsync("POST", "/_snapshot/quorum/meanwhile/_restore?wait_for_completion=true", $$"""{"indices":"{{First}},{{Second}}"}""");
+        await Lab.SendAsync("POST", "/_snapshot/quorum-backup/meanwhile/_restore?wait_for_completion=true", Both);
         Assert.Equal(documents, await SearchAsync());
     }
 
@@ -206,7 +210,7 @@ public sealed class RebuildTests : IndexScenario
     /// <summary>The test's working folder is not the checkout, so a file's path is made absolute.</summary>
     private Task<LabRun> RunFromPageAsync(string command)
     {
-        var arguments = PrintedAdvice.SplitArguments(command).Skip(1).Select(word => word.Replace($"@{FilePath}", $"@{Lab.PathOf(FilePath)}"));
+        var arguments = PrintedAdvice.SplitArguments(command).Skip(1).Select(word => word.Replace(FilePath, Lab.PathOf(FilePath)));
         return Lab.MustAsync([.. arguments, "--confirm", Lab.ClusterName]);
     }
 

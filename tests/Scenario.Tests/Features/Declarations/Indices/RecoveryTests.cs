@@ -88,7 +88,8 @@ public sealed class RecoveryTests : IndexScenario
         var refresh = page.Take(page.Commands[^1]).Select(word => word.Replace("quorum-prod", Lab.ClusterName)).ToArray();
         var documents = await SearchAsync();
         await Lab.MustAsync("Snapshot");
-        Lab.AddProfile("copy", ("ClusterName", "quorum-staging"), ("InfraOptions", $"snapshotInterval=30m;restoreFrom={Lab.ClusterName}-snapshots-123456789012-eu-central-1"));
+        const string options = $"snapshotInterval=30m;restoreFrom={Lab.ClusterName}-snapshots-123456789012-eu-central-1";
+        Lab.AddProfile("copy", ("ClusterName", "quorum-staging"), ("InfraOptions", options));
         await Lab.MustAsync("Deploy --profile copy");
         await TakeScheduledSnapshotAsync();
 
@@ -116,7 +117,8 @@ public sealed class RecoveryTests : IndexScenario
         var definition = JsonNode.Parse(File.ReadAllText(Lab.PathOf(FilePath)))!.AsObject();
         if (index != Alias) definition["aliases"] = new JsonObject { [Alias] = new JsonObject() };
         await old.Client.SendAsync("PUT", $"/{index}", definition);
-        var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} {(hasAddress ? $"--move-old-cluster {old.Address}" : "")}";
+        var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")}";
+        if (hasAddress) move += $" --move-old-cluster {old.Address}";
 
         await MoveAsync("1", "");
         await Lab.MustAsync("Deploy");

@@ -44,7 +44,8 @@ internal sealed record FeatureState(string FeatureName, IReadOnlyList<string> In
 internal sealed record SnapshotFailure(string Index);
 
 /// <param name="SizeInBytes">The size of the primaries.</param>
-internal sealed record IndexDetail(int ShardCount, long SizeInBytes);
+/// <param name="MaxSegmentsPerShard">It is 0 if no shard has a document.</param>
+internal sealed record IndexDetail(int ShardCount, long SizeInBytes, int? MaxSegmentsPerShard = null);
 
 /// <summary>The options of one restore request.</summary>
 /// <param name="Names">Indices and data streams.</param>
