@@ -38,6 +38,8 @@ jobs:
     outputs: # the jobs of a matrix share their outputs, and an empty value does not overwrite another
       staging: ${{ matrix.profile == 'staging' && steps.smoke.outputs.deploy-due || '' }}
       prod: ${{ matrix.profile == 'prod' && steps.smoke.outputs.deploy-due || '' }}
+      staging-branch: ${{ matrix.profile == 'staging' && steps.smoke.outputs.trusted-branch || '' }}
+      prod-branch: ${{ matrix.profile == 'prod' && steps.smoke.outputs.trusted-branch || '' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -91,5 +93,5 @@ jobs:
           DUE: ${{ toJSON(needs.look.outputs) }}
           CALLER: ${{ github.workflow_ref }}
           DEPLOY_WORKFLOW: ${{ inputs.deploy-workflow }}
-          BRANCH: ${{ github.event.repository.default_branch }}
+          BRANCH: ${{ github.event.repository.default_branch }} # only for a deploy role that trusts every branch
           PRODUCTION_BY_HAND: ${{ vars.PRODUCTION_BY_HAND }}

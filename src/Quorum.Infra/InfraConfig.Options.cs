@@ -336,7 +336,11 @@ public sealed partial record InfraConfig
     public string GitHubEnvironment { get; init; } = "production";
 
     [Option("the only branch whose workflows may assume the deploy role", Example = "trunk")]
-    public string GitHubBranch { get; init; } = "main";
+    public string GitHubBranch
+    {
+        get;
+        init => field = value.StartsWith(BranchRefPrefix, StringComparison.Ordinal) ? value[BranchRefPrefix.Length..] : value;
+    } = "main";
 
     [Option("lets pull requests run Plan with a read-only IAM role; meant for staging, as unreviewed code can then read its settings")]
     public bool GitHubPlans { get; init; }

@@ -9,6 +9,9 @@ namespace Quorum.Infra;
 /// </summary>
 public sealed partial record InfraConfig
 {
+    /// <summary>What precedes a branch's name in its Git ref.</summary>
+    internal const string BranchRefPrefix = "refs/heads/";
+
     internal static readonly InfraConfig Defaults = new() { ClusterName = "", Region = "", AccountId = "" };
 
     /// <summary>The names of the availability zones, such as <c>eu-central-1a</c>.</summary>

@@ -51,7 +51,7 @@ internal sealed class GitHubTrust : Part
 
     public Role NightlyRole { get; }
 
-    private string BranchRef => $"refs/heads/{Config.GitHubBranch}";
+    private string BranchRef => InfraConfig.BranchRefPrefix + Config.GitHubBranch;
 
     internal void GrantKibanaDeploy(Role role, Network network)
     {

@@ -6,7 +6,7 @@ namespace Build.Tests.Workflows;
 internal static class PathFilter
 {
     /// <summary>GitHub ignores the rest of a longer diff.</summary>
-    public const int MaxFiles = 300;
+    public const int MaxFiles = 3000;
 
     /// <param name="trigger">The event's entry below <c>on</c>.</param>
     /// <param name="changedFiles">The paths from the repository's root. Under a filter, a push without any starts nothing.</param>

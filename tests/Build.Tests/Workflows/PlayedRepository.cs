@@ -101,6 +101,9 @@ internal sealed class PlayedRepository : IDisposable
     /// <summary>From now on, the smoke test of this profile says that a deployment would renew something.</summary>
     public void MakeDeployDue(string profile) => _folder.Write($"due-{profile}", "");
 
+    /// <summary>From now on, the smoke test of this profile says that its deploy role trusts this branch.</summary>
+    public void TrustBranch(string profile, string branch) => _folder.Write($"trusted-{profile}", branch);
+
     /// <summary>A person's machine, with a clone.</summary>
     public async Task<PlayedRunner> DeskAsync()
     {

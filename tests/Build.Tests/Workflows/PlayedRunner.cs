@@ -140,6 +140,7 @@ internal sealed partial class PlayedRunner(
             if [ "$1" = Smoke ]; then
               [ -f "{{outside}}/due-$3" ] && due=true
               echo "deploy-due=${due:-false}" >>"${GITHUB_OUTPUT:-/dev/null}"
+              [ ! -f "{{outside}}/trusted-$3" ] || echo "trusted-branch=$(cat "{{outside}}/trusted-$3")" >>"$GITHUB_OUTPUT"
             fi
             echo "result=${result:-succeeded}" >>"${GITHUB_OUTPUT:-/dev/null}"
             [ -z "$result" ]

@@ -12,6 +12,7 @@ public sealed class WeeklyDeploymentTests
     [InlineData("", "true", "DEPLOY_WORKFLOW=ship.yml", 0, "[ship.yml] [--ref] [main]", "ship.yml was started")]
     [InlineData("true", "true", "PRODUCTION_BY_HAND=True", 1, "", "a person must start the deployment: `gh workflow run ops-deploy.yml")]
     [InlineData("false", "false", "PRODUCTION_BY_HAND=true", 0, "", "No deployment is due")]
+    [InlineData("", "", """DUE={"prod":"true","prod-branch":"live"}""", 0, "[ops-deploy.yml] [--ref] [live]", "is due in prod::")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_AfterTheChecks_StartsOnlyWhatIsDueAndNeverBypassesAGate(
         string staging, string prod, string variable, int exitCode, string expectedCalls, string expectedText)
@@ -57,17 +58,38 @@ public sealed class WeeklyDeploymentTests
         Assert.Equal(["staging", "prod"], deployments.Select(call => call.Split(' ')[2]));
     }
 
+    [Theory]
+    [InlineData("release/1", "release/1", "staging prod", "release/1")]
+    [InlineData("develop", "true", "prod", "true")]
+    [InlineData("develop", "release", "staging prod", "develop release")]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Week_WithATrustedBranchThatIsNotTheDefault_StartsTheDeploymentThere(
+        string stagingBranch, string prodBranch, string dueProfiles, string expectedBranches)
+    {
+        using var repository = await RepositoryAsync(dueProfile: "");
+        foreach (var profile in dueProfiles.Split(' ')) repository.MakeDeployDue(profile);
+        repository.TrustBranch("staging", stagingBranch);
+        repository.TrustBranch("prod", prodBranch);
+
+        await repository.PlayAsync("refresh.yml", without: "refresh");
+
+        var starts = repository.Calls.Where(call => call.StartsWith("gh workflow run", StringComparison.Ordinal));
+        Assert.Equal(expectedBranches.Split(' ').Select(branch => $"gh workflow run deploy.yml --ref {branch}"), starts);
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Week_WithProductionGatedByHand_FailsAndStartsNothing()
     {
         using var repository = await RepositoryAsync(dueProfile: "prod");
         repository.Set("", "PRODUCTION_BY_HAND", "true");
+        repository.TrustBranch("prod", "live");
 
         var jobs = await repository.PlayAsync("refresh.yml", without: "refresh");
 
-        Assert.Contains("a person must start the deployment", jobs[^1].Steps.Single(step => step.Outcome == "failure").Said);
-        Assert.DoesNotContain(StartCommand, repository.Calls);
+        var refusal = jobs[^1].Steps.Single(step => step.Outcome == "failure").Said;
+        Assert.Contains("a person must start the deployment: `gh workflow run deploy.yml --ref live`", refusal);
+        Assert.DoesNotContain(repository.Calls, call => call.StartsWith("gh workflow run", StringComparison.Ordinal));
     }
 
     private static async Task<PlayedRepository> RepositoryAsync(string dueProfile)

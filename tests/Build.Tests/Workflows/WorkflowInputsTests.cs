@@ -51,6 +51,16 @@ public sealed class WorkflowInputsTests
     }
 
     [Fact]
+    public void Advice_OfAJob_StartsTheWorkflowOnTheBranchThatAwsHasAccepted()
+    {
+        _variables["GITHUB_REF_NAME"] = "release/1";
+
+        var summary = Render("Deploy", StageResult.Failed, "./build.sh Deploy --confirm search");
+
+        Assert.Contains($"`{StartCommand} --ref release/1 -f options-for=production -f confirm=search", summary);
+    }
+
+    [Fact]
     public void Job_WithoutTheInputs_GetsNoAdvice()
     {
         _variables.Remove(WorkflowInputs.EnvironmentVariable);

@@ -15,8 +15,7 @@ internal static class TrustedBranch
     public static void Require(StackPlan plan, ResourceGraph stack, QuorumSettings settings)
     {
         var writesTrust = settings.Infra.GitHubRepository != "" && plan.Steps.Any(step => step.Name == DriftGuard.DeployRole);
-        var currentTrust = stack.Named(DriftGuard.DeployRole)?.Text("assumeRolePolicy") ?? "";
-        if (!writesTrust || currentTrust.Contains($"\"refs/heads/{Default}\"", StringComparison.Ordinal)) return;
+        if (!writesTrust || StackSlots.TrustedBranchOf(stack) == Default) return;
         if (settings.Infra.GitHubBranch != Default || settings.Origin?.SetsOption(Option) == true) return;
 
         var checkout = new Checkout(settings.Root);

@@ -39,7 +39,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
             readErrors =
                 readErrors.Append($"the expiry date of your HTTPS certificate (option httpsCertificate) could not be checked: {why}");
 
-        return new(_context.Clock.Now, [.. all], [.. readErrors]);
+        return new(_context.Clock.Now, [.. all], [.. readErrors]) { TrustedBranch = cluster.Infra.TrustedBranch };
     }
 
     private static async Task<(IReadOnlyList<ExpiringItem> Found, string? ReadError)> TryAsync(

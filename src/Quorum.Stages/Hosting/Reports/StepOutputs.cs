@@ -28,6 +28,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
         {
             github.SetOutput("endings", expiries.IssueText);
             github.SetOutput("deploy-due", expiries.IsDeployDue ? "true" : "false");
+            if (expiries.TrustedBranch is { } branch) github.SetOutput("trusted-branch", branch);
         }
 
         if (results.LockedMessage is not null) github.SetOutput("busy", results.LockedMessage);

@@ -79,7 +79,9 @@ internal sealed partial class WorkflowInputs(Func<string, string?> readVariable,
         // Make the suggested retry deploy the same commit as the failed run. By default, the workflow deploys the newest commit.
         if (!hasSucceeded && readCommit() is { } failedCommit) inputs.Add($"commit={failedCommit}");
 
-        return ShellCommand.Of($"gh workflow run {WorkflowFile}").With(inputs.SelectMany(input => new[] { "-f", input }));
+        // Without --ref, gh would choose the default branch. AWS has given this job its role, so the job's branch is the trusted one.
+        string[] branch = readVariable("GITHUB_REF_NAME") is { Length: > 0 } name ? ["--ref", name] : [];
+        return ShellCommand.Of($"gh workflow run {WorkflowFile}").With(branch).With(inputs.SelectMany(input => new[] { "-f", input }));
     }
 
     /// <summary>Returns the options in a text that override a refusal, each as <c>name=value</c>.</summary>

@@ -12,6 +12,9 @@ internal sealed record ExpiryList(DateTimeOffset Now, IReadOnlyList<ExpiringItem
     /// <summary>True when a deployment would renew something, even if nothing else has changed.</summary>
     public bool IsDeployDue => Due.Any(item => item.ByDeploy);
 
+    /// <summary>The branch on which a workflow must start that deployment, because AWS refuses all others. Null if it is unknown.</summary>
+    public string? TrustedBranch { get; init; }
+
     public IEnumerable<string> Warnings => DueLines.Concat(ReadErrors);
 
     /// <summary>The expiry warnings, as entries for the smoke test's report.</summary>

@@ -30,6 +30,9 @@ internal sealed record InfraOutputs
     /// <summary>The zones of the stack's own network. They are known only where the stack's resources were read.</summary>
     internal IReadOnlyList<StackZone> Network { get; init; } = [];
 
+    /// <summary>The only branch that gets the deploy role. Null without such a role, or if the stack's resources were not read.</summary>
+    internal string? TrustedBranch { get; init; }
+
     /// <summary>A declared slot is a seed host or behind the load balancer only because it was before.</summary>
     public bool Unsettled { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Aws;
+using Quorum.Infra;
 
 namespace Quorum.Base.Stack.Graph;
 
@@ -32,7 +33,16 @@ internal static class StackSlots
             .IntersectBy(volumes.Select(SlotOf), slot => slot.Name)
             .ExceptBy(slots.Select(slot => slot.Name), slot => slot.Name)
             .ToList();
-        return slots.Count + kept.Count == 0 ? null : saved with { Slots = slots, KeptVolumes = kept, Network = StackZone.ZonesIn(stack) };
+        if (slots.Count + kept.Count == 0) return null;
+
+        return saved with { Slots = slots, KeptVolumes = kept, Network = StackZone.ZonesIn(stack), TrustedBranch = TrustedBranchOf(stack) };
+    }
+
+    /// <summary>Returns the branch that the deploy role's trust policy names, or null if the stack has no such policy.</summary>
+    public static string? TrustedBranchOf(ResourceGraph stack)
+    {
+        var trust = stack.Named(DriftGuard.DeployRole)?.Text("assumeRolePolicy") ?? "";
+        return trust.Split($"\"{InfraConfig.BranchRefPrefix}") is [_, var rest, ..] ? rest.Split('"')[0] : null;
     }
 
     /// <summary>Returns the saved outputs without correcting them, or null if no update has produced complete outputs yet.</summary>

@@ -62,6 +62,29 @@ public sealed class WorkflowRoleTests : CompanyScenario
     }
 
     [Fact]
+    public async Task Provision_WithTheBranchsFullRef_TrustsThatBranch()
+    {
+        Set("gitHubBranch", "refs/heads/release/1");
+
+        await Lab.MustAsync("ProvisionInfra");
+
+        Assert.Equal("refs/heads/release/1", TrustedRef);
+    }
+
+    /// <summary>The weekly workflow runs on the default branch, whose profile may differ from the deployed one.</summary>
+    [Fact]
+    public async Task Smoke_InTheWeeklyWorkflow_ReportsTheBranchThatTheDeployedRoleTrusts()
+    {
+        Set("gitHubBranch", "release/1");
+        await Lab.MustAsync("ProvisionInfra");
+        Set("gitHubBranch", "main");
+
+        await RunInWorkflowAsync("Smoke --write-probe false", "nightly");
+
+        Assert.Matches(@"(?m)^trusted-branch(=|<<\S+\s+)release/1\r?$", Lab.LastStepOutputs());
+    }
+
+    [Fact]
     public async Task Provision_ThatKeepsTheTrustedBranch_NeedsNoBranchMain()
     {
         Lab.Commit("Start the cluster");
