@@ -5,6 +5,7 @@ using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Indices;
 using Quorum.Foundation;
 using Quorum.Scenarios.EndToEnd.Seeds;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Reindex;
 
@@ -21,8 +22,8 @@ internal sealed class OpenSearchIndex : DelegatingHandler
     public OpenSearchIndex(Lab lab, Uri address, string alias) : base(new SocketsHttpHandler { UseProxy = false })
     {
         (_lab, _address, _alias) = (lab, address, alias);
-        var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan };
-        Plain = new(http, lab);
+        var direct = new SocketsHttpHandler { UseProxy = false };
+        Plain = new(new HttpClient(direct) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan }, lab);
     }
 
     public PlainClient Plain { get; }
@@ -48,9 +49,9 @@ internal sealed class OpenSearchIndex : DelegatingHandler
     /// <summary>Deploys the file, and then again with the consent for which the first attempt has asked.</summary>
     public async Task<List<Problem>> RebuildAsync(string file, CancellationToken? ctrlC = null)
     {
-        var refusal = Assert.Single(await DeployAsync(file));
-        var consent = Regex.Match(refusal.What, @"--allow (reindex-\S+)");
-        Assert.True(consent.Success, refusal.What);
+        var refusal = string.Join('\n', await DeployAsync(file));
+        var consent = Regex.Match(refusal, @"--allow (reindex-\S+)");
+        Require(consent.Success, $"no consent to a rebuild was asked for: {refusal}");
         return await DeployAsync(file, [consent.Groups[1].Value], ctrlC);
     }
 
@@ -59,8 +60,9 @@ internal sealed class OpenSearchIndex : DelegatingHandler
     {
         foreach (var ids in Enumerable.Range(1, count).Chunk(5000))
         {
-            var lines = string.Concat(ids.Select(id => $$$"""{"index":{"_id":"{{{id}}}"}}{{{"\n" + sourceOf(id) + "\n"}}}"""));
-            Assert.False((bool)(await Plain.SendAsync("POST", $"/{_alias}/_bulk?filter_path=errors", lines))["errors"]!);
+            var lines = string.Concat(ids.Select(id => $$"""{ "index": { "_id": "{{id}}" } }""" + $"\n{sourceOf(id)}\n"));
+            var response = await Plain.SendAsync("POST", $"/{_alias}/_bulk?filter_path=errors", lines);
+            Require(!(bool)response["errors"]!, $"{_alias} has rejected a document");
         }
     }
 

@@ -10,7 +10,6 @@ namespace Quorum.Scenarios.EndToEnd.Reindex;
 [Trait("Weight", "3")]
 public sealed class RebuildOnOpenSearchTests(OpenSearchNodes nodes) : LabScenario, IClassFixture<OpenSearchNodes>
 {
-    /// <summary>Each slice of a copy needs several batches for this many documents.</summary>
     private const int Count = 5000;
 
     private const string Alias = "shop", Old = "shop-1", New = "shop-2";
@@ -75,7 +74,7 @@ public sealed class RebuildOnOpenSearchTests(OpenSearchNodes nodes) : LabScenari
     [Fact]
     public async Task Rebuild_OfAnIndexWithPipelines_RunsThemOnlyOnNewWrites()
     {
-        const string settings = """ "default_pipeline": "default", "final_pipeline": "final" """;
+        const string settings = """ "default_pipeline": "default", "final_pipeline": "final", "refresh_interval": "1h" """;
         await CreateAsync(settings);
 
         Assert.Empty(await Index.RebuildAsync(FileWith("long", settings)));
@@ -83,6 +82,18 @@ public sealed class RebuildOnOpenSearchTests(OpenSearchNodes nodes) : LabScenari
         await Plain.SendAsync("PUT", "/shop/_doc/later", """{"code":1}""");
         foreach (var id in (string[])["1", "later"])
             Assert.Equal("""["default","final"]""", (await Plain.GetAsync($"/{New}/_source/{id}"))["stamps"]!.ToJsonString());
+        Assert.Equal("1h", $"{(await Plain.GetAsync($"/{New}/_settings"))[New]!["settings"]!["index"]!["refresh_interval"]}");
+    }
+
+    [Fact]
+    public async Task Rebuild_OfAnIndexThatLimitsItsSearches_CopiesInSmallerBatches()
+    {
+        const string settings = """ "max_result_window": 100 """;
+        await CreateAsync(settings);
+
+        Assert.Empty(await Index.RebuildAsync(FileWith("long", settings)));
+
+        Assert.Equal(Count, await CountAsync(New));
     }
 
     [Theory]
@@ -204,7 +215,7 @@ public sealed class RebuildOnOpenSearchTests(OpenSearchNodes nodes) : LabScenari
         var acting = Index.BeforeRequest;
         Index.BeforeRequest = request =>
         {
-            if (request.RequestUri!.AbsolutePath == "/_reindex") request.RequestUri = new($"{request.RequestUri}&requests_per_second=0.001");
+            if (request.RequestUri is { AbsolutePath: "/_reindex" } uri) request.RequestUri = new($"{uri}&requests_per_second=0.001");
             return acting(request);
         };
     }

@@ -15,6 +15,9 @@ internal sealed class IndexCopy(
 {
     public const string HiddenSetting = "index.hidden";
 
+    /// <summary>Only a small index gets larger batches than Elasticsearch's default, because they cannot fill a node's heap.</summary>
+    private const int SmallIndexBytes = 8 << 20, DefaultBatch = 1000, LargeBatch = 5000;
+
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30), ReplicaTime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan SnapshotPatience = TimeSpan.FromSeconds(10), ProgressDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(3);
@@ -26,6 +29,12 @@ internal sealed class IndexCopy(
     /// <param name="earlierSnapshots">The snapshots that began before the target existed.</param>
     public async Task RunAsync(IndexSettings source, JsonObject finalSettings, IReadOnlyList<RunningSnapshot> earlierSnapshots)
     {
+        var isSmall = (await client.PrimaryStatisticsAsync([source], cancellation))[source.Name].Sum(each => each.Bytes) <= SmallIndexBytes;
+
+        // A short copy gains less from the filling settings than their change adds to the pause. A pipeline or a block must come last.
+        var restoresFirst = isSmall && finalSettings.All(setting => setting is { Key: "index.refresh_interval" } or { Value: null });
+        if (restoresFirst) await client.ChangeSettingsOfAsync([rebuild.Target], finalSettings, cancellation);
+
         await AwaitReplicasAsync();
         progress.Report(StageProgress.Notice(rebuild.Source, $"rejects writes while it is copied into {rebuild.Target}"));
         var blockedAt = client.Clock.Now;
@@ -33,10 +42,11 @@ internal sealed class IndexCopy(
         var writesBefore = CountWritesAsync(source);
         await client.RefreshAsync(rebuild.Source, cancellation);
         var counting = client.CountAsync(rebuild.Source, cancellation);
-        await FollowAsync(await client.StartReindexAsync(rebuild.Source, rebuild.Target, cancellation), source, counting);
+        var task = await client.StartReindexAsync(source, rebuild.Target, isSmall ? LargeBatch : DefaultBatch, cancellation);
+        await FollowAsync(task, source, counting);
 
         var copied = client.CountAsync(rebuild.Target, cancellation);
-        var restoring = client.ChangeSettingsOfAsync([rebuild.Target], finalSettings, cancellation);
+        var restoring = restoresFirst ? Task.CompletedTask : client.ChangeSettingsOfAsync([rebuild.Target], finalSettings, cancellation);
         await Task.WhenAll(copied, restoring, AwaitReplicasAsync(), EndSnapshotsAsync(earlierSnapshots));
         if (await copied != await counting) throw Failure($"{rebuild.Target} has {await copied} of the {await counting} documents");
 
@@ -61,8 +71,7 @@ internal sealed class IndexCopy(
     {
         var removal = new JsonObject { ["index"] = rebuild.Source, ["alias"] = alias.Key, ["must_exist"] = true };
         var addition = alias.Value!.DeepClone();
-        addition["index"] = rebuild.Target;
-        addition["alias"] = alias.Key;
+        (addition["index"], addition["alias"]) = (rebuild.Target, alias.Key);
         return [new() { ["remove"] = removal }, new() { ["add"] = addition }];
     }
 

@@ -29,16 +29,20 @@ internal sealed partial class ElasticsearchClient
         ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_block/write", body: null, cancellation, BulkTimeout);
 
     /// <summary>Starts to copy the documents with their versions, and without the default pipeline. It is never repeated.</summary>
+    /// <param name="batchSize">The documents per batch. It is lowered to the number that a search of the source may return.</param>
     /// <returns>The task's id.</returns>
-    internal async Task<string> StartReindexAsync(string source, string target, CancellationToken cancellation)
+    internal async Task<string> StartReindexAsync(IndexSettings source, string target, int batchSize, CancellationToken cancellation)
     {
+        var size = int.TryParse(source["index.max_result_window"], out var limit) ? Math.Min(batchSize, limit) : batchSize;
         var body = new JsonObject
         {
-            ["source"] = new JsonObject { ["index"] = source },
+            ["source"] = new JsonObject { ["index"] = source.Name, ["size"] = size },
             ["dest"] = new JsonObject { ["index"] = target, ["version_type"] = "external", ["pipeline"] = "_none" },
         };
-        var call = new ElasticsearchCall(HttpMethod.Post, "/_reindex?wait_for_completion=false&refresh=true&slices=auto", MayRepeat: false);
-        return (await SendAsync<WireStartedTask>(call with { Body = Json(body) }, cancellation)).Task;
+
+        // "auto" means a slice per shard. With only one slice, the primary and its replicas would take turns instead of working together.
+        var path = $"/_reindex?wait_for_completion=false&refresh=true&slices={(source["index.number_of_shards"] == "1" ? "2" : "auto")}";
+        return (await SendAsync<WireStartedTask>(new(HttpMethod.Post, path, MayRepeat: false) { Body = Json(body) }, cancellation)).Task;
     }
 
     internal async Task<ReindexState> ReindexStateAsync(string task, CancellationToken cancellation)
