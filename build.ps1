@@ -323,6 +323,8 @@ function Enter-Lock {
 }
 
 function Update-Build {
+    # If the build does not compile, nothing replaces the result of the previous run.
+    Remove-Item -LiteralPath ([IO.Path]::Combine($root, 'artifacts', 'run.json')) -Force -ErrorAction SilentlyContinue
     $lock = Enter-Lock
     try {
         if (-not (Test-Current)) {

@@ -324,6 +324,8 @@ unlock() {
 }
 
 if ! is_current; then
+  # If the build does not compile, nothing replaces the result of the previous run.
+  rm -f "$root/artifacts/run.json" 2>/dev/null || true
   for each in "$temp/build.lock" "$root/build/bin" "$root/build/obj"; do
     [ ! -e "$each" ] || [ -w "$each" ] ||
       fail "$unusable" "$each cannot be written: another user has run the build here. Run it as that user, or in a clone of your own."

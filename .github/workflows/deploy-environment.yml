@@ -80,6 +80,9 @@ on:
       DOCKER_AUTH_CONFIG:
         description: Required only if the registry of the base images requires a login
         required: false
+      SECRET_PARAMETERS:
+        description: Values for the build's own parameters, with a line NAME=VALUE for each
+        required: false
     outputs:
       result:
         description: succeeded or failed, also after a cancel; empty when the environment is not set up
@@ -216,6 +219,7 @@ jobs:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+          QUORUM_SECRET_PARAMETERS: ${{ secrets.SECRET_PARAMETERS }}
           DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }}
       - id: renew
         if: vars.DEPLOY_ROLE_ARN != '' && inputs.renew-only
@@ -227,6 +231,7 @@ jobs:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+          QUORUM_SECRET_PARAMETERS: ${{ secrets.SECRET_PARAMETERS }}
       - id: unreported
         if: cancelled() && vars.DEPLOY_ROLE_ARN != '' && steps.deploy.outputs.result == '' && steps.renew.outputs.result == ''
         run: .quorum/.github/scripts/say-cancelled.sh
@@ -250,6 +255,7 @@ jobs:
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+          QUORUM_SECRET_PARAMETERS: ${{ secrets.SECRET_PARAMETERS }}
       - if: cancelled() && steps.refresh.outcome != 'skipped' && steps.refresh.outputs.result == ''
         run: .quorum/.github/scripts/say-cancelled.sh
         env:

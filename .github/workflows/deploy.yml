@@ -65,6 +65,7 @@ jobs:
       SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }} # only for a private submodule
       DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
+      SECRET_PARAMETERS: ${{ secrets.SECRET_PARAMETERS }} # only for the parameters of your own targets
     with:
       environment: staging
       profile: staging
@@ -102,6 +103,7 @@ jobs:
       SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }} # only for a private submodule
       DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
+      SECRET_PARAMETERS: ${{ secrets.SECRET_PARAMETERS }} # only for the parameters of your own targets
     with:
       environment: production
       profile: prod
@@ -131,6 +133,7 @@ jobs:
       SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }} # only for a private submodule
       DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
+      SECRET_PARAMETERS: ${{ secrets.SECRET_PARAMETERS }} # only for the parameters of your own targets
     with:
       environment: production
       profile: prod

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Quorum.Base.Cluster;
 using Quorum.Build.Engine;
 using Quorum.Features.Images;
-using Quorum.Features.Inspection;
 using Quorum.Foundation;
 
 namespace Quorum.Build;
@@ -22,6 +21,9 @@ public static class CurrentRun
     /// <summary>Whether the run has <c>--dry-run</c>.</summary>
     public static bool IsDryRun => Session.IsDryRun;
 
+    /// <summary>Is cancelled by Ctrl+C, or when the job is cancelled. Your target then has a minute to end.</summary>
+    public static CancellationToken Cancellation => Session.Interrupted;
+
     /// <summary>The image that <c>PushToEcr</c> has pushed or found, as <c>repository@digest</c>. Null if it has not.</summary>
     public static string? Image => Session.Results.Pushed?.ByDigest;
 
@@ -39,9 +41,10 @@ public static class CurrentRun
     /// <summary>
     /// Returns a client for the cluster, which takes paths such as <c>_cat/indices</c>. It connects as the target <c>Connect</c> does, and
     /// tries the next node if one is down. It returns a response of any status, and in a dry run it throws instead of sending a write.
+    /// A target's first write takes the cluster's lock until that target ends.
     /// </summary>
     /// <param name="login"><c>elastic</c>, or the name of an application or a person.</param>
-    public static Task<HttpClient> ConnectAsync(string login) => Session.ReadAsync(run => TeamClient.OpenAsync(run, login, IsDryRun));
+    public static Task<HttpClient> ConnectAsync(string login) => Session.ConnectAsync(login);
 
     /// <summary>Returns the outputs of the deployed Pulumi stack, such as <c>logGroup</c>, with those that your own code adds.</summary>
     public static Task<JsonObject> ReadStackOutputsAsync() => Session.ReadAsync(async run =>

@@ -105,7 +105,7 @@ public abstract class QuorumBuild
 
     /// <summary>Shows what was deployed.</summary>
     public Target History => _ => _
-        .Description("Lists the last 20 deployments: when, who, which commit, what changed, and how each ended")
+        .Description("Lists the last 20 deployments and 20 other changes, such as restarts: when, who, what changed, and how each ended")
         .Executes(() => Session.RunAsync(Session.Commands.History));
 
     /// <summary>

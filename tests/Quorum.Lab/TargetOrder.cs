@@ -20,7 +20,7 @@ internal static class TargetOrder
         lock (AllTargets)
         {
             var plan = Call("ExecutionPlanner", "GetExecutionPlan").Invoke(null, [AllTargets.Value, invoked.ToArray()]);
-            return [.. ((IEnumerable<ExecutableTarget>)plan!).Select(target => target.Name)];
+            return [.. TypedOrder.Of((IReadOnlyCollection<ExecutableTarget>)plan!, invoked, ownTargets: []).Select(target => target.Name)];
         }
     });
 

@@ -41,8 +41,12 @@ internal static class Shortcuts
         IndexDigest.ReadUpToAsync(client, index, IndexDigest.MostDocuments, default);
 
     /// <param name="slot">Null for all slots.</param>
-    public static Task<IReadOnlyList<LogLine>> LogsAsync(this ProvisionedCluster cluster, string? slot, CancellationToken cancellation) =>
-        new ClusterLogs(cluster.Context, cluster.Infra).ReadLastLinesAsync(slot, ClusterLogs.DefaultLineCount, cancellation);
+    public static async Task<IReadOnlyList<LogLine>> LogsAsync(
+        this ProvisionedCluster cluster, string? slot, CancellationToken cancellation)
+    {
+        var logs = new ClusterLogs(cluster.Context, cluster.Infra);
+        return (await logs.ReadLastLinesAsync(slot, ClusterLogs.DefaultLineCount, TimeSpan.FromHours(1), cancellation)).Lines;
+    }
 
     /// <summary>Frees the lock, whoever holds it, by taking it at a time when every lock has expired.</summary>
     public static async Task ForceReleaseAsync(this SsmLock clusterLock, CancellationToken cancellation)

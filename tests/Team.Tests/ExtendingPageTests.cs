@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Team.Tests;
@@ -43,16 +44,44 @@ public sealed class ExtendingPageTests(Workstation workstation) : IClassFixture<
 
         var plan = await workstation.RunAsync("search", "./build.sh Plan");
         var deployed = await workstation.RunAsync("search", deploy);
-        var alias = await workstation.RunAsync("search", "./build.sh Curl /products/_alias --curl-as elastic");
+        var country = await workstation.RunAsync("search", "./build.sh Curl /countries/_doc/fr --curl-as elastic");
+        var json = await RunWithAChildAndAProjectAsync();
         var failed = await workstation.TryAsync("search", $"{deploy} --elasticsearch-version 7.17.29");
         await workstation.RunAsync("search", "./build.sh LocalDown --forget");
 
         Assert.Matches(@"\+.* audit", plan);
         Assert.DoesNotContain("lacks the tag", plan);
-        Assert.Matches("Migrate +Done .* created: products-1", deployed);
-        Assert.Contains("products-1", alias);
+        Assert.Matches("Migrate +Done .* countries: 2", deployed);
+        Assert.Contains("France", country);
+        Assert.Equal("net11.0", $"{JsonNode.Parse(json)!["stages"]![0]!["summary"]}".Split(' ')[^1]);
         Assert.NotEqual(0, failed.ExitCode);
         Assert.Equal(["✅", "❌"], chat.Messages.Select(message => $"{message["text"]}"[..1]));
+    }
+
+    /// <summary>Uses the two lines that the page gives for a child program and for reading a project.</summary>
+    /// <returns>The standard output of a run with <c>--json</c>.</returns>
+    private async Task<string> RunWithAChildAndAProjectAsync()
+    {
+        var start = Regex.Match(_page.Text, "`(ProcessTasks[^`]+)`").Groups[1].Value;
+        var reference = Regex.Match(_page.Text, "`(<PackageReference Include=\"NuGet[^`]+)`").Groups[1].Value;
+        workstation.Edit("search/build/_build.csproj", text => text.Replace("</Project>", $"<ItemGroup>{reference}</ItemGroup></Project>"));
+        workstation.Write("search/build/Inspect.cs", $$"""
+            using Nuke.Common.ProjectModel;
+            using Nuke.Common.Tooling;
+
+            partial class Build
+            {
+                Target Inspect => _ => _.Before<ISnapshots>(each => each.Snapshot).Executes(() =>
+                {
+                    {{start}};
+                    var project = ProjectModelTasks.ParseProject(RootDirectory / "infra/Infra.csproj");
+                    ReportSummary(_ => new Dictionary<string, string> { ["framework"] = project.GetPropertyValue("TargetFramework") });
+                });
+            }
+            """);
+        var run = await workstation.TryAsync("search", "./build.sh Inspect Snapshot --json");
+        Assert.True(run.ExitCode == 0, run.All);
+        return run.Output;
     }
 
     private async Task RunInAnApplicationAsync()

@@ -186,11 +186,12 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
     /// </summary>
     private async Task AssertMissingVersionIsRefusedAsync(string repo)
     {
-        workstation.Edit($"{repo}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", "0.9.0-gone"));
+        workstation.Edit($"{repo}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[0-9.]+", "0.9.0-gone"));
         Assert.Contains("No feed has this version of Quorum", (await workstation.TryAsync(repo, "./build.sh --help")).Error);
         foreach (var project in (string[])["build/_build.csproj", "infra/Infra.csproj"])
             workstation.Edit($"{repo}/{project}", text => text.Replace("[$(QuorumVersion)]", "$(QuorumVersion)"));
-        Assert.Matches("(?s)QuorumVersion is 0.9.0-gone, but .*No feed has", (await workstation.TryAsync(repo, "./build.sh --help")).Error);
+        var withoutPackages = await workstation.TryAsync(repo, "./build.sh --help");
+        Assert.Matches("(?s)QuorumVersion is 0.9.0-gone.*, but .*No feed has", withoutPackages.Error);
     }
 
     private void AssertApiIsDocumented(string name, string version)

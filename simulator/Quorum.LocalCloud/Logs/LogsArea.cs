@@ -8,6 +8,7 @@ internal static class LogsArea
 {
     private const string Target = "Logs_20140328", Invalid = "InvalidParameterException";
     private const int MaxEvents = 10_000;
+    private const long EarliestStartOfNewestFirst = 1_704_067_200_000;
 
     public static void Map(World world, AwsOperations operations)
     {
@@ -63,7 +64,11 @@ internal static class LogsArea
                     logStreamName = stream.Key,
                     eventId = $"{e.Timestamp}/{stream.Key}",
                 };
-            var (events, nextToken) = r.Page(hits.ToList(), PageForm.Logs, MaxEvents);
+            var isNewestFirst = (bool?)r.Body["startFromHead"] == false;
+            if (isNewestFirst && start < EarliestStartOfNewestFirst)
+                throw new AwsException(Invalid, "startFromHead=false needs a startTime on or after Jan 1, 2024 00:00:00 UTC.");
+
+            var (events, nextToken) = r.Page((isNewestFirst ? hits.Reverse() : hits).ToList(), PageForm.Logs, MaxEvents);
             return new { events, nextToken, searchedLogStreams = Array.Empty<object>() };
         });
 

@@ -102,12 +102,13 @@ internal static partial class SsmArea
             // AWS publishes thousands, so "not found" would be untrue of most.
             if (ParameterStore.IsPublic(name) && store.Find(name) is null) throw AwsException.NotModelled($"the public parameter {name}");
             if (name.Split(':', 2) is not [var plain, var selector]) return store.Visible(name);
-            if (r.Operation != "GetParameter" || !int.TryParse(selector, out var version))
-                throw AwsException.NotModelled($"{r.Operation} of a version or label");
+            if (!int.TryParse(selector, out var version)) throw AwsException.NotModelled($"{r.Operation} of a label");
             if (store.Visible(plain) is not { } newest) return null;
             if (version == newest.Version) return newest;
 
             var earlier = version < newest.Version ? store.Find(plain, version) : null;
+            if (r.Operation == "GetParameters") return earlier;
+
             return earlier ?? throw new AwsException("ParameterVersionNotFound", $"{plain} has no version {version}.");
         }
 

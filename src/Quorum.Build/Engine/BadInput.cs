@@ -35,7 +35,7 @@ internal static class BadInput
         ReportToGitHub(error, $"Refused, nothing was changed: {targetNames} for the profile {input.Profile}{CommitSuffix(input.Root)}");
 
         var shown = error is InputException located ? input.WithProbableCommand(located) : error;
-        runFile?.Write(stages: [], failure: $"{shown}");
+        runFile?.Write(stages: [], failure: $"{shown}", FailureKind.BadInput);
         return new(DataOutput.Stderr.Wrap($"{shown}"), "", error);
     }
 

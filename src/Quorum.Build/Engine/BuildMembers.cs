@@ -47,7 +47,7 @@ internal static class BuildMembers
         var parameters = members.Where(IsParameter)
             .Select(Describe)
             .Concat(UndeclaredParameters)
-            .DistinctBy(parameter => parameter.Name);
+            .GroupBy(parameter => parameter.Name, (_, same) => same.First() with { IsOfTheTeam = same.All(each => each.IsOfTheTeam) });
         return new([.. targets], [.. parameters]);
     }
 
@@ -81,6 +81,7 @@ internal static class BuildMembers
             IsSecret = member.IsDefined(typeof(SecretAttribute)),
             IsPath = itemType.IsAssignableTo(typeof(IAbsolutePathHolder)),
             Follows = member.GetCustomAttribute<FollowsAttribute>()?.Target,
+            IsOfTheTeam = IsTeamDefined(member.DeclaringType!),
             OfEngine = member.DeclaringType == typeof(NukeBuild),
             IsOfSomeTargets = member.Module == typeof(IStage).Module && member.DeclaringType != typeof(IClusterParameters),
         };

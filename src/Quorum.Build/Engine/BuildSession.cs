@@ -4,6 +4,7 @@ using Quorum.Base.Clients.Aws;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Display;
+using Quorum.Features.Inspection;
 using Quorum.Foundation;
 using Quorum.Hosting.Reports;
 using Quorum.Hosting.Runner;
@@ -13,7 +14,7 @@ namespace Quorum.Build.Engine;
 /// <summary>Manages one run of <c>./build.sh</c>: runs each target's command, handles Ctrl+C, and prints the final summary.</summary>
 internal sealed class BuildSession
 {
-    private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(60), LastRecordTime = TimeSpan.FromSeconds(2);
 
     // Pulumi needs time to finish the resource operations in progress. If it is killed earlier, it leaves behind its lock and resources
     // that are missing from its state.
@@ -29,7 +30,9 @@ internal sealed class BuildSession
     private readonly CommandRunner _runner;
     private readonly IReadOnlyList<Command> _plan;
     private readonly RunFile _runFile;
+    private readonly Invocation? _invocation = Invocation.Current;
     private Command? _running;
+    private bool _hasEnded;
 
     public BuildSession(
         QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, ConsoleDisplay display, RunFile runFile, bool hasOwnTargets)
@@ -55,6 +58,11 @@ internal sealed class BuildSession
 
     public TargetCommands Commands { get; }
 
+    /// <summary>Returns the team's own target that is running, or null. It may have begun before this session.</summary>
+    public required Func<OwnTargetRun?> OwnTarget { get; init; }
+
+    public CancellationToken Interrupted => _interrupted.Token;
+
     public bool IsDryRun => _runner.DryRun;
 
     public RunResults Results => _runner.Results;
@@ -73,6 +81,20 @@ internal sealed class BuildSession
     {
         using var hiddenFiles = HideUserAwsFiles();
         return await _runner.ReadAsync(read, _display.PlainOutput(SystemClock.Instance));
+    }
+
+    /// <summary>A write counts for the target that sends it, which need not be the one that has opened the client.</summary>
+    public Task<HttpClient> ConnectAsync(string login) => ReadAsync(run => TeamClient.OpenAsync(run, login, IsDryRun, async cancellation =>
+    {
+        using var hiddenFiles = HideUserAwsFiles();
+        var target = OwnTarget() ?? throw new InvalidOperationException("Only a target that is running can write to the cluster.");
+        await target.BeforeWriteAsync(run with { Context = _runner.Context }, cancellation);
+    }));
+
+    public void End(OwnTargetRun target, Exception? failure)
+    {
+        using var hiddenFiles = HideUserAwsFiles();
+        target.EndAsync(_runner, failure, Interrupted).GetAwaiter().GetResult();
     }
 
     public async Task RunAsync(Command command)
@@ -106,11 +128,19 @@ internal sealed class BuildSession
     public void PrintLast(string line) => _finalLines.Add(line);
 
     /// <summary>Prints the summary, writes the reports, and lists the targets that did not run.</summary>
-    public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
+    /// <param name="kind">The kind of a failure that no target has caused.</param>
+    public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun, FailureKind kind)
     {
+        _runner.FirstFailure ??= kind;
+
         // Release the cluster's deployment lock. It may still be held if a custom target failed between two of Quorum's targets.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        Ending.Tell(skipped, notRun);
+        lock (_display.Gate)
+        {
+            _hasEnded = true;
+            Ending.Tell(skipped, notRun);
+        }
+
         foreach (var line in _finalLines) _display.Screen.Say(line);
         foreach (var signal in _signals) signal.Dispose();
     }
@@ -125,15 +155,15 @@ internal sealed class BuildSession
         context.Cancel = true;
         var command = _running;
         var code = context.Signal == PosixSignal.SIGINT ? SigIntExitCode : SigTermExitCode;
-        if (command is null || _interrupted.IsCancellationRequested) Exit(code);
+        if ((command is null && OwnTarget() is null) || _interrupted.IsCancellationRequested) Exit(code);
 
-        if (!command.RunsUntilInterrupted)
+        if (command is not { RunsUntilInterrupted: true })
         {
             ExitCode = code;
             DataOutput.Stderr.Say("Interrupted: stopping after the current step. Press Ctrl+C again to exit immediately.");
         }
 
-        var changesStack = command.Effect == Effect.ChangesStack || _runner.Context.IsUpdatingTheStack;
+        var changesStack = command?.Effect == Effect.ChangesStack || _runner.Context.IsUpdatingTheStack;
         var runsPulumi = Settings.Cloud == CloudKind.Aws && changesStack;
         _ = _interrupted.CancelAsync();
         if (runsPulumi)
@@ -147,11 +177,27 @@ internal sealed class BuildSession
         Exit(code);
     }
 
+    /// <summary>Ends the run without waiting for its target, and tells that as any other ending.</summary>
     [DoesNotReturn]
     private void Exit(int code)
     {
-        if (_runner.Context.Aws.StoppedSlots.Notice is { } notice) DataOutput.Stderr.Say(notice);
-        _runFile.Write([.. _display.Outcomes], failure: "The run was interrupted.");
+        // The gate is never left, so that the target cannot add another ending.
+        _display.Gate.Enter();
+
+        // The run has told its result, so it must exit with the code of that result.
+        if (_hasEnded) Thread.Sleep(Timeout.Infinite);
+
+        // A signal's handler runs outside the run's context, and the advice needs the run's profile.
+        Invocation.Current = _invocation;
+        var target = _running?.Name ?? OwnTarget()?.Name;
+        var failure = new StageException("The run was interrupted, and did not wait for its current step.", Advice.Status);
+        _runner.IsExiting = true;
+        _runner.RecordFailureAsync(target ?? "the run", failure, new(canceled: true)).Wait(LastRecordTime);
+        if (_display.Failure is "") _display.AddFailure($"{failure}");
+        if (target is not null && !_display.Outcomes.Exists(outcome => outcome.Stage == target))
+            _display.Outcomes.Add(new(target, StageResult.Failed, failure.Message, [], SystemClock.Instance.Now, default, failure.Remedy));
+
+        Ending.Tell(skipped: [], notRun: []);
         Environment.Exit(code);
     }
 }

@@ -1,16 +1,8 @@
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
-using Quorum.Features.Images.Registry;
 using Quorum.Features.Local;
-using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Hosting.Reports;
-using Quorum.Operations.Drills;
-using Quorum.Operations.Rollback;
-using Quorum.Pipeline.Plan;
-using Quorum.Pipeline.PushToEcr;
-using Quorum.Pipeline.RollService;
-using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Build.Engine;
 
@@ -26,13 +18,12 @@ internal static class EarlierResults
     {
         var artifacts = new ArtifactStore(Path.Combine(input.Root, QuorumSettings.ArtifactsFolderName), Redaction.Shared);
 
-        // A run is refused for a null character, which no path can have.
-        var given = input.Text(nameof(IStage.Since)) ?? "";
-        var since = given.Contains('\0') ? "" : Path.GetFullPath(given, input.Root);
+        var given = Path.Combine(input.Root, input.Text(nameof(IStage.Since)) ?? "");
+        var since = File.Exists(given) ? RealPathOf(given) : null;
         foreach (var name in plan.SelectMany(ResultsOf))
         {
             // Smoke.json and smoke.json are one file on Windows and on a Mac.
-            var isNeeded = since.Equals(Path.Combine(artifacts.Folder, name), StringComparison.OrdinalIgnoreCase);
+            var isNeeded = since?.Equals(RealPathOf(Path.Combine(artifacts.Folder, name)), StringComparison.OrdinalIgnoreCase) == true;
             if (!isNeeded) artifacts.Remove(name);
         }
     }
@@ -75,19 +66,18 @@ internal static class EarlierResults
         yield return RunJson.FileName;
         if (!command.IsView) yield return $"{command.Name}.json";
         if (command is { IsView: false } and not LocalUpCommand) yield return HtmlReport.FileName;
-        if (command is { RestartsNodes: true } or RollbackCommand) yield return "roll.json";
+        if (command.RestartsNodes) yield return "roll.json";
         if (command.Effect == Effect.ChangesStack) yield return "pulumi.log";
+        foreach (var name in command.ResultFiles) yield return name;
+    }
 
-        string[] ownFiles = command switch
-        {
-            PushToEcrCommand => [Sbom.FileName, $"kibana-{Sbom.FileName}"],
-            RollServiceCommand => ["Logins.json", "RenewDue.json"],
-            SmokeCommand => ["smoke.json"],
-            PlanCommand => ["plan.json", "topology.mmd"],
-            VerifyCommand => ["verify-checks.json"],
-            DrillCommand { DrillKind: { } kind } when DrillKinds.Names.Contains(kind) => [$"drill-{kind}.json"],
-            _ => [],
-        };
-        foreach (var name in ownFiles) yield return name;
+    /// <summary>Follows the symbolic links anywhere in the path.</summary>
+    private static string RealPathOf(string path, int maxLinks = 8)
+    {
+        var file = new FileInfo(path);
+        if (file.DirectoryName is null || maxLinks == 0) return file.FullName;
+
+        var folder = RealPathOf(file.DirectoryName, maxLinks);
+        return file.LinkTarget is { } target ? RealPathOf(Path.Combine(folder, target), maxLinks - 1) : Path.Combine(folder, file.Name);
     }
 }

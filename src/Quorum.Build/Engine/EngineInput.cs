@@ -23,6 +23,8 @@ internal static class EngineInput
     {
         var sources = InputSources.OfThisProcess();
         if (IsCompletionRequest) sources = sources with { Arguments = [] };
+        sources = sources with { Variables = SecretParameters.Expand(build, sources.Variables, Console.Error.WriteLine) };
+        Environment.SetEnvironmentVariable(SecretParameters.Variable, null);
 
         var input = InputReader.Read(build, sources);
         foreach (var value in input.Values) RegisterSecrets(value);

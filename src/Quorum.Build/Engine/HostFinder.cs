@@ -44,7 +44,9 @@ internal sealed class HostFinder : TypeConverter
             .Where(IsRunningHost)
             .Select(getter => getter.DeclaringType!)
             .OrderBy(Rank);
-        return Activator.CreateInstance(runningHosts.FirstOrDefault(typeof(Terminal)), nonPublic: true);
+        var host = runningHosts.FirstOrDefault(typeof(Terminal));
+        var canAsk = !Console.IsInputRedirected && !Console.IsOutputRedirected;
+        return host == typeof(Terminal) && !canAsk ? new Redirected() : Activator.CreateInstance(host, nonPublic: true);
     }
 
     private static bool MayHaveHosts(Assembly assembly)
@@ -83,4 +85,7 @@ internal sealed class HostFinder : TypeConverter
                 yield return assembly.ManifestModule.ResolveMethod(MetadataTokens.GetToken(method))!;
         }
     }
+
+    /// <summary>On its own host for a terminal, Nuke asks for a missing parameter, and crashes if there is no terminal.</summary>
+    private sealed class Redirected : Host;
 }

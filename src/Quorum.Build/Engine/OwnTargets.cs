@@ -38,6 +38,25 @@ internal static class OwnTargets
         foreach (var target in plan.IntersectBy(names, target => target.Name)) target.Status = ExecutionStatus.Skipped;
     }
 
+    /// <summary>Lets <paramref name="run"/> do the work of each of these targets.</summary>
+    public static void Wrap(IEnumerable<ExecutableTarget> targets, Action<ExecutableTarget, Action> run)
+    {
+        foreach (var target in targets.Where(target => target.Actions.Count > 0))
+        {
+            var work = (Action)Delegate.Combine([.. target.Actions])!;
+            target.Actions.Clear();
+            target.Actions.Add(() => run(target, work));
+        }
+    }
+
+    /// <summary>Returns the team's targets that do some work when Deploy runs, or the default target in a build without Deploy.</summary>
+    public static List<string> OfDeploy(IReadOnlyCollection<ExecutableTarget> all, IEnumerable<string> names)
+    {
+        var deploy = all.Where(target => target.Name == nameof(QuorumBuild.Deploy)).ToList();
+        var targets = (deploy is [] ? all.Where(target => target.IsDefault) : deploy).SelectMany(TypedOrder.WithAllThatItRuns);
+        return [.. targets.Where(target => target.Actions.Count > 0).Select(target => target.Name).Intersect(names).Order()];
+    }
+
     /// <summary>Returns a target's line for the summary, with what the target has passed to Nuke's <c>ReportSummary</c>.</summary>
     public static StageOutcome OutcomeOf(ExecutableTarget target, Exception? failure)
     {

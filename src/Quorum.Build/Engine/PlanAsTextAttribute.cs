@@ -14,6 +14,8 @@ internal sealed class PlanAsTextAttribute : BuildExtensionAttributeBase, IOnBuil
     {
         if (!Build.Plan) return;
 
+        var ownTargets = BuildMembers.CustomMembersOf(Build.GetType()).Targets;
+        executionPlan = TypedOrder.Of(executionPlan, QuorumRun.Input(Build.GetType()).Targets, ownTargets);
         var width = executionPlan.Max(target => target.Name.Length);
         foreach (var (index, target) in executionPlan.Index())
         {

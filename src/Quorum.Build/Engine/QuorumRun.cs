@@ -27,6 +27,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
     private readonly IReadOnlyList<string> _ownTargets = BuildMembers.CustomMembersOf(build.GetType()).Targets;
     private (ConsoleDisplay Display, RunFile File)? _started;
+    private OwnTargetRun? _ownTarget;
 
     /// <summary>A run of only the team's own targets has no session, and needs no valid settings, until one of them asks.</summary>
     public static BuildSession Session =>
@@ -57,6 +58,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
     {
         RedactedLog.Install(Redaction.Shared);
+        build.ExecutionPlan = executionPlan = InTypedOrder(executionPlan);
         var isDryRun = input.IsOn(nameof(IClusterParameters.DryRun));
         if (isDryRun) OwnTargets.Skip(executionPlan, _ownTargets.Except(input.Targets));
 
@@ -64,7 +66,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             .Where(target => target.Status != ExecutionStatus.Skipped && !EarlierResults.IsSkipped(input, target.Name, target.Invoked))
             .Select(target => target.Name)
             .ToList();
-        var commands = new TargetCommands(input).Of(targets);
+        var commands = new TargetCommands(input) { OwnTargetsOfDeploy = OwnTargets.OfDeploy(executableTargets, _ownTargets) }.Of(targets);
         var needsSettings = targets.Except(_ownTargets).Any();
 
         // A custom target may have the same name as one of Quorum's targets. Do not apply Quorum's parameter checks to it.
@@ -79,7 +81,11 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
                 TeamResources.RequireInTheBuild(input.Root);
 
             var hasOwnTargets = targets.Exists(_ownTargets.Contains);
-            _session = new(() => new(ReadSettings(executionPlan, commands), input, commands, display, runFile, hasOwnTargets));
+            _session = new(() => new(ReadSettings(executionPlan, commands), input, commands, display, runFile, hasOwnTargets)
+            {
+                OwnTarget = () => _ownTarget,
+            });
+            OwnTargets.Wrap(executionPlan.IntersectBy(_ownTargets, target => target.Name), RunOwnTarget);
             if (needsSettings) _ = _session.Value;
             if (!isDryRun) JitProfile.SaveAtExit();
             _started = (display, runFile);
@@ -109,16 +115,59 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
         // Nuke also stops without a failed target, for example if a target lacks a parameter that it requires.
         var notRun = TargetsThatAre(ExecutionStatus.NotRun);
-        if (notRun is [var next, ..] && display.Failure is "") display.AddFailure($"The build stopped before {next}; its log says why.");
+        var isRefusedByNuke = notRun is not [] && display.Failure is "";
+        var why = RedactedLog.Failures.GetValueOrDefault("")?.Message ?? "its log says why";
+        if (isRefusedByNuke) display.AddFailure($"The build stopped before {notRun[0]}: {why}");
 
-        if (HasSession) Session.Finish([.. build.SkippedTargets.Select(target => target.Name)], notRun);
-        else if (build is QuorumBuild) runFile.Write(display.Outcomes, display.Failure);
+        var kind = isRefusedByNuke ? FailureKind.BadInput : FailureKind.Failed;
+        if (HasSession) Session.Finish([.. build.SkippedTargets.Select(target => target.Name)], notRun, kind);
+        else if (build is QuorumBuild) runFile.Write(display.Outcomes, display.Failure, kind);
+    }
+
+    /// <summary>Returns the plan in the order of the command line, or refuses the run.</summary>
+    private IReadOnlyCollection<ExecutableTarget> InTypedOrder(IReadOnlyCollection<ExecutableTarget> plan)
+    {
+        try
+        {
+            return TypedOrder.Of(plan, input.Targets, _ownTargets);
+        }
+        catch (InputException error)
+        {
+            throw BadInput.Report(input, error, new(input, new TargetCommands(input).Of(input.Targets), DataOutput.Original));
+        }
+    }
+
+    private void RunOwnTarget(ExecutableTarget target, Action work)
+    {
+        var run = _ownTarget = new(target.Name);
+        Exception? failure = null;
+        try
+        {
+            if (HasSession && !target.AssuredAfterFailure) Session.Interrupted.ThrowIfCancellationRequested();
+            work();
+        }
+        catch (OperationCanceledException cancelled) when (HasSession && Session.Interrupted.IsCancellationRequested)
+        {
+            throw failure = new StageException("The target was interrupted.", Advice.Rerun, cancelled);
+        }
+        catch (Exception error)
+        {
+            failure = error;
+            throw;
+        }
+        finally
+        {
+            if (HasSession) Session.End(run, failure);
+            _ownTarget = null;
+        }
     }
 
     /// <summary>Removes the results that the run would write, and keeps the standard output free if its result will be printed.</summary>
     private static RunFile Begin(BuildInput input, IReadOnlyList<Command> commands)
     {
-        if (EarlierResults.IsInRepository(input)) EarlierResults.Remove(input, commands);
+        // Nobody knows which results a mistyped target would have replaced.
+        var isMistyped = input.Problems.Any(problem => problem.Right.StartsWith(BuildShape.NotATarget, StringComparison.Ordinal));
+        if (EarlierResults.IsInRepository(input) && !isMistyped) EarlierResults.Remove(input, commands);
 
         var runFile = new RunFile(input, commands, DataOutput.Original);
         if (runFile.IsPrinted) Console.SetOut(Console.Error);
@@ -153,7 +202,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     private void Show(StageOutcome outcome)
     {
         var display = _started!.Value.Display;
-        display.Outcomes.Add(outcome);
+        lock (display.Gate) display.Outcomes.Add(outcome);
         if (outcome.Result == StageResult.Failed) display.AddFailure($"{outcome.Stage} failed: {outcome.Summary}");
         if (HasSession || build is QuorumBuild) RunSummary.WriteStage(display.Screen, outcome);
     }

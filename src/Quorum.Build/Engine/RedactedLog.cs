@@ -18,6 +18,7 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
 
     /// <summary>
     /// Each target's error that Nuke has logged and no command has reported. Nuke's extensions get no other access to a target's error.
+    /// An error outside the targets has an empty name.
     /// </summary>
     public static ConcurrentDictionary<string, Exception> Failures { get; } = [];
 
@@ -40,8 +41,11 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     public void Emit(LogEvent logEvent)
     {
         if (IsAlreadyReported(logEvent.Exception)) return;
-        if (logEvent is { Level: LogEventLevel.Error, Exception: { } failure } && TargetOf(logEvent) is { } target)
-            Failures[target] = failure;
+
+        // Nuke logs an error outside the targets only as a verbose detail.
+        var target = TargetOf(logEvent);
+        var level = target is null ? LogEventLevel.Verbose : LogEventLevel.Error;
+        if (logEvent.Level == level && logEvent.Exception is { } failure) Failures[target ?? ""] = failure;
 
         var text = logEvent.RenderMessage();
         var error = logEvent.Exception?.ToString();

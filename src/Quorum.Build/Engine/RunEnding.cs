@@ -25,8 +25,16 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
 
     private List<StageOutcome> Stages => [.. display.Outcomes, .. display.FailedViewCommands];
 
-    private string? StoppedSlots =>
-        Stages.Exists(stage => stage.Result == StageResult.Failed) ? runner.Context.Aws.StoppedSlots.Notice : null;
+    /// <summary>What a failed run has done to the slots.</summary>
+    private IEnumerable<string> SlotNotices
+    {
+        get
+        {
+            if (runner.Subject is { Stop: StopReason.Interrupted, RestartedSlots: [_, ..] restarted })
+                yield return $"This run restarted {Words.List(restarted)} before it was interrupted.";
+            if (display.Failure is not "" && runner.Context.Aws.StoppedSlots.Notice is { } notice) yield return notice;
+        }
+    }
 
     public void Tell(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {
@@ -44,13 +52,12 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
         if (skipped.Count > 0) console.Say($"Skipped: {string.Join(", ", skipped)}");
         notRun = [.. notRun.Except(Stages.Select(outcome => outcome.Stage))];
         if (notRun.Count > 0) console.Say($"Not run: {string.Join(", ", notRun)}");
-        if (StoppedSlots is { } notice) console.Say(notice);
+        foreach (var notice in SlotNotices) console.Say(notice);
     }
 
     public RunReport CreateReport()
     {
-        string?[] failures = [display.Failure, StoppedSlots];
-        var failure = string.Join(Environment.NewLine, failures.Where(text => text is [_, ..]));
+        var failure = string.Join(Environment.NewLine, SlotNotices.Prepend(display.Failure).Where(text => text is not ""));
         return new RunReporter(runner.Context.Settings, runner.Results, runner.Subject).Report(Stages, failure, runner.Context.Clock.Now);
     }
 

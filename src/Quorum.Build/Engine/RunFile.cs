@@ -23,11 +23,18 @@ internal sealed class RunFile(BuildInput input, IReadOnlyList<Command> plan, Tex
         var folder = Path.Combine(input.Root, QuorumSettings.ArtifactsFolderName);
         var artifacts = new ArtifactStore(folder, Redaction.Shared) { Warn = Console.Error.WriteLine };
         if (EarlierResults.IsInRepository(input)) artifacts.WriteText(RunJson.FileName, text);
-        if (IsPrinted) stdout.Write(text);
+        try
+        {
+            if (IsPrinted) stdout.Write(text);
+        }
+        catch (IOException error)
+        {
+            Console.Error.WriteLine($"Warning: the result could not be printed: {error.Message.TrimEnd('.')}. See artifacts/run.json.");
+        }
     }
 
     /// <summary>Writes the result of a run that has no valid settings, or has not needed them.</summary>
-    public void Write(IReadOnlyList<StageOutcome> stages, string failure)
+    public void Write(IReadOnlyList<StageOutcome> stages, string failure, FailureKind kind)
     {
         var report = new RunReport
         {
@@ -36,6 +43,7 @@ internal sealed class RunFile(BuildInput input, IReadOnlyList<Command> plan, Tex
             At = SystemClock.Instance.Now,
             Stages = stages,
             Failure = failure,
+            Subject = new() { FailureKind = kind },
         };
         Write(report, new());
     }

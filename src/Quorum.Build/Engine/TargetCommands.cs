@@ -41,6 +41,9 @@ internal sealed class TargetCommands(BuildInput input)
     private static readonly string[] ImageOnlyTargets =
         [nameof(ILocalCloud.LocalUp), nameof(IBuildImage.BuildImage), nameof(IPushToEcr.PushToEcr)];
 
+    /// <summary>The team's own targets that run with <c>Deploy</c>.</summary>
+    public IReadOnlyList<string> OwnTargetsOfDeploy { get; init; } = [];
+
     public LocalUpCommand LocalUp => new();
 
     public LocalDownCommand LocalDown => new(Forget: input.IsOn(nameof(ILocalCloud.Forget)));
@@ -73,7 +76,7 @@ internal sealed class TargetCommands(BuildInput input)
         Since: Text(nameof(IStage.Since)),
         WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
 
-    public PlanCommand Plan => new(input.Root, Since: Text(nameof(IStage.Since)));
+    public PlanCommand Plan => new(input.Root, Since: Text(nameof(IStage.Since))) { OwnTargets = OwnTargetsOfDeploy };
 
     public StatusCommand Status => new(
         Watch: input.IsOn(nameof(IInspect.Watch)),
@@ -198,7 +201,7 @@ internal sealed class TargetCommands(BuildInput input)
     /// <summary>Returns the command object for each target name. Skips targets that have none, such as <c>Docs</c>.</summary>
     public IReadOnlyList<Command> Of(IEnumerable<string> targets) => [.. targets.Select(Of).OfType<Command>()];
 
-    private Command? Of(string target) => (Command?)typeof(TargetCommands).GetProperty(target)?.GetValue(this);
+    private Command? Of(string target) => typeof(TargetCommands).GetProperty(target)?.GetValue(this) as Command;
 
     /// <summary>Returns null for a parameter that was not given, or was given without a value.</summary>
     private string? Text(string parameter) => input.Items(parameter) is [] ? null : input.Text(parameter);

@@ -21,7 +21,7 @@ public sealed class TeamBuildTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Announce", "NOTHING", "Terminal")]
+    [InlineData("Announce", "NOTHING", "Redirected")]
     [InlineData("Announce", "GITHUB_ACTIONS", "GitHubActions")]
     [InlineData("Announce", "COMPANY_SERVER", "CompanyServer")]
     [InlineData("Announce --host Terminal", "COMPANY_SERVER", "Terminal")]

@@ -181,6 +181,7 @@ public sealed class BootstrapTests
             "Some",
             "Code.cs") + "(1,2): error CS1002: ; expected [" + Path.Combine(tree.Repository, "x.csproj") + "]\n";
         tree.Write("fake/compile.txt", line + "  " + line + "Build FAILED.\n");
+        var earlierResult = tree.Write("repository/artifacts/run.json", """{"succeeded":true}""");
 
         var result = await tree.RunAsync("Deploy");
 
@@ -188,6 +189,7 @@ public sealed class BootstrapTests
         Assert.DoesNotContain("run [", result.Output, StringComparison.Ordinal);
         var shown = Assert.Single(result.Error.Split('\n'), x => x.Contains("CS1002", StringComparison.Ordinal));
         Assert.Equal(Path.Combine("src", "Some", "Code.cs") + "(1,2): error CS1002: ; expected", shown.Trim());
+        Assert.False(File.Exists(earlierResult));
 
         File.Delete(tree.At("fake/compile.txt"));
         var mended = await tree.RunAsync("Deploy");

@@ -7,7 +7,8 @@ namespace Build.Tests.Documents;
 public sealed partial class CodeSampleTests
 {
     private const string SingleStagesSection = "docs/guides/extending.md#Use individual stages";
-    private const string MigrationSection = "docs/guides/extending.md#Migrate after the roll";
+    private const string MigrationSection = "docs/guides/extending.md#Load data after the roll";
+    private const string CheckSection = "docs/guides/extending.md#Check before anything changes";
     private const string NotificationSection = "docs/guides/extending.md#Notify a chat";
     private const string ResourceSection = "docs/guides/extending.md#Add a resource";
     private const string TransformationSection = "docs/getting-started/company-account.md#Change any resource";
@@ -18,7 +19,7 @@ public sealed partial class CodeSampleTests
     public void Samples_OfAllPages_AreRunByThisClass()
     {
         var testedSections = new Page(
-            MigrationSection, NotificationSection, SingleStagesSection, ResourceSection,
+            MigrationSection, CheckSection, NotificationSection, SingleStagesSection, ResourceSection,
             TransformationSection, CommandSection, RotationTestSample);
 
         Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(testedSections)));
@@ -65,18 +66,31 @@ public sealed partial class CodeSampleTests
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         await using var chat = new Inbox();
         var build = new CompiledBuild(lab.Copy);
-        build.CompileBuildWith([.. SamplesOf(new Page(MigrationSection, NotificationSection))]);
+        build.CompileBuildWith([.. SamplesOf(new Page(MigrationSection, CheckSection, NotificationSection))]);
+        var secret = new Dictionary<string, string?> { ["QUORUM_SECRET_PARAMETERS"] = $"CHAT_URL={chat.Url}\n" };
 
-        var deploy = await build.RunAsync("Deploy", "--chat-url", chat.Url);
-        var alias = await lab.SendAsync("GET", "/products/_alias");
-        await lab.SendAsync("DELETE", "/products-1");
+        lab.Copy.Write("FREEZE", "");
+        var frozen = await build.TryRunAsync("Deploy");
+        File.Delete(lab.PathOf("FREEZE"));
+        var deploy = await build.TryRunAsync(secret, "Deploy");
+        var country = await lab.SendAsync("GET", "/countries/_doc/fr");
+        var plan = await build.RunAsync("Plan");
+        await using var brokenChat = new LoopbackServer(context =>
+        {
+            context.Response.StatusCode = 500;
+            return LoopbackServer.EndAsync(context, []);
+        });
+        var skipping = await build.RunAsync("Deploy", "--skip", "SmokeTestCluster", "--chat-url", $"http://127.0.0.1:{brokenChat.Port}/");
         var dryRun = await build.TryRunAsync("Migrate", "--dry-run");
         lab.SetNodeSetting("[not YAML");
         var failed = await build.TryRunAsync("Deploy", "--chat-url", chat.Url, "--json");
 
-        Assert.Matches("(?s)SmokeTestCluster.*Migrate +Done .* created: products-1.*Notify +Done", deploy);
-        Assert.Contains("products-1", alias);
-        Assert.Matches("(?s)Migrate failed: Nothing was sent: PUT /products-1 is a write.*→ omit --dry-run", dryRun.All);
+        Assert.Matches("CheckFreeze failed: .*Not run: .*BuildImage", frozen.All.ReplaceLineEndings(" "));
+        Assert.Matches("(?s)CheckFreeze +Done.*BuildImage.*SmokeTestCluster.*Migrate +Done .* countries: 2.*Notify +Done", deploy.All);
+        Assert.Contains("France", country);
+        Assert.Contains("would change nothing itself, but run your targets CheckFreeze, Migrate, Notify", plan);
+        Assert.Matches("(?s)Migrate +Done.*The chat was not notified", skipping);
+        Assert.Matches("(?s)Migrate failed: Nothing was sent: PUT /countries/_doc/fr is a write.*→ omit --dry-run", dryRun.All);
         Assert.Equal((255, false), (failed.ExitCode, (bool)JsonNode.Parse(failed.Output)!["succeeded"]!));
         Assert.Collection(
             chat.Messages,
@@ -87,7 +101,7 @@ public sealed partial class CodeSampleTests
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     [Trait("Weight", "20")]
-    public async Task Script_ForAnotherCiSystem_AsksOnlyBeforeRestartsAndPublishesTheResult()
+    public async Task Script_ForAnotherCiSystem_AsksOnlyBeforeALossAndPublishesTheResult()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The script is for bash.");
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
@@ -98,11 +112,12 @@ public sealed partial class CodeSampleTests
 
         var first = await RunScriptAsync(approved: "");
         lab.ConfigureRecovery("71mb");
+        lab.Set("VolumeSize", "2000");
         var waiting = await RunScriptAsync(approved: "");
         var approved = await RunScriptAsync(approved: "yes");
 
         Assert.Equal([0, 2, 0], [first.ExitCode, waiting.ExitCode, approved.ExitCode]);
-        Assert.StartsWith("This needs approval:\nrestart es-a1, es-b1, es-c1: for the new image", waiting.Output);
+        Assert.Equal("This needs approval:\nvolume: grow es-a1, es-b1, es-c1: the volumes go from 100 to 2000 GiB\n", waiting.Output);
         Assert.Equal([0, 3], results.Messages.Select(result => result["restartedSlots"]!.AsArray().Count));
 
         Task<ProcessResult> RunScriptAsync(string approved)

@@ -28,6 +28,7 @@ public sealed class FormatPageTests
         ["roll/indices"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredIndices)),
         ["roll/lock"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.LockText)),
         ["roll/record"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.Wire)),
+        ["roll/runs"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RunEntry)),
         ["roll/under-way"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(WorkRecord)),
         ["roll/stack"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StackRecord)),
         ["roll/restore"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(RestoreRecord)),
@@ -46,13 +47,15 @@ public sealed class FormatPageTests
 
     [Theory]
     [InlineData("Plan", typeof(PlanForScripts))]
+    [InlineData("Other runs", typeof(RunEntry))]
     [InlineData("History", typeof(RunJson.DeploymentJson))]
     public void Fields_OfAPartOfTheRun_AreThoseOfItsSection(string section, Type type) =>
         AssertSameFields(JsonSerializerOptions.Web.GetTypeInfo(type), new Page($"{RunPage}#{section}"));
 
     [Fact]
     public void Fields_OfTheRun_AreThoseOfItsPage() => AssertSameFields(
-        JsonSerializerOptions.Web.GetTypeInfo(typeof(RunJson)), new Page($"{RunPage}#Fields", $"{RunPage}#Plan", $"{RunPage}#History"));
+        JsonSerializerOptions.Web.GetTypeInfo(typeof(RunJson)),
+        new Page($"{RunPage}#Fields", $"{RunPage}#Plan", $"{RunPage}#History", $"{RunPage}#Other runs"));
 
     [Theory]
     [MemberData(nameof(Sections))]

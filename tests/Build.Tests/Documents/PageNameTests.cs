@@ -14,7 +14,7 @@ public sealed class PageNameTests
     private const string ExternalPathPattern = @"^(artifacts|cluster|config|\.nuke/temp|images/kibana|state|moved|keystore|ilm|roles|ingest"
         + @"|component-templates|index-templates|indices|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$"
         + @"|^\.nuke/parameters\.(second|restored|trial)\.json$"
-        + @"|^build/(Migrate|Notify)\.cs$"
+        + @"|^build/(CheckFreeze|Migrate|Notify)\.cs$"
         + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy|filebeat|prometheus)\.yml)$"
         + @"|^(hello\.cs|Hello\.java|NAME\.txt|month\.production\.json)$|elasticsearch\.staging\.yml$|/heap\.options$";
 

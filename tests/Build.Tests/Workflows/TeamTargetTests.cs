@@ -55,6 +55,30 @@ public sealed class TeamTargetTests
         }
         """;
 
+    private const string WritingCode = """
+        using System.Net.Http.Json;
+
+        partial class Build
+        {
+            Target Write => _ => _.Executes(async () =>
+            {
+                using var cluster = await CurrentRun.ConnectAsync("elastic");
+                await cluster.PostAsJsonAsync("_search", new { });
+                await PauseAsync("read", 1);
+                await Task.WhenAll(cluster.PutAsJsonAsync("a", new { }), cluster.PutAsJsonAsync("b", new { }));
+                await PauseAsync("written", 2);
+            });
+
+            Target Load => _ => _.DependsOn(Write).Executes(() => PauseAsync("ended", 3));
+
+            static async Task PauseAsync(string state, int step)
+            {
+                Console.WriteLine(state);
+                while (!File.Exists(RootDirectory / $".nuke/temp/step-{step}")) await Task.Delay(20);
+            }
+        }
+        """;
+
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     [Trait("Weight", "10")]
@@ -74,7 +98,47 @@ public sealed class TeamTargetTests
         Assert.Equal($"local /quorum/{Lab.ClusterName}/elasticsearch", show.Output.Trim());
         Assert.Equal(255, refusedShow.ExitCode);
         Assert.Contains("ZoneCount = 2", refusedShow.All);
-        Assert.Equal((255, false), (withoutTicket.ExitCode, (bool)JsonNode.Parse(withoutTicket.Output)!["succeeded"]!));
+        Assert.Equal((255, "bad-input"), (withoutTicket.ExitCode, $"{JsonNode.Parse(withoutTicket.Output)!["failureKind"]}"));
+        Assert.Contains("Ticket", $"{JsonNode.Parse(withoutTicket.Output)!["failure"]}");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    [Trait("Weight", "10")]
+    public async Task Target_HoldsTheLockFromItsFirstWriteUntilItEnds()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed, LabMode.Process);
+        new CompiledBuild(lab.Copy).CompileBuildWith(WritingCode);
+        var start = lab.Copy.StartOf(null, ["Load"]);
+        start.ArgumentList[0] = lab.PathOf("build/bin/Debug/_build.dll");
+        var isLocked = new List<bool>();
+
+        var run = await ProcessRun.RunAsync(start, ("read", ProbeAsync), ("written", ProbeAsync), ("ended", ProbeAsync));
+
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Equal([false, true, false], isLocked);
+        Assert.Contains("  Write  completed", (await lab.MustAsync("History")).Output);
+
+        async Task ProbeAsync(int _)
+        {
+            isLocked.Add((await lab.StatusAsync()).IsBeingChanged);
+            lab.Copy.Write($".nuke/temp/step-{isLocked.Count}", "");
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Target_ThatIsMistyped_ReplacesOnlyTheRunsFile()
+    {
+        string[] earlier = ["artifacts/report.html", "artifacts/pulumi.log", "artifacts/RollService.json"];
+        await using var copy = new RepositoryCopy();
+        foreach (var file in earlier) copy.Write(file, "earlier");
+
+        var run = await copy.RunAsync("Stauts");
+
+        Assert.Equal(255, run.ExitCode);
+        Assert.All(earlier, file => Assert.True(File.Exists(copy.At(file)), file));
+        Assert.Equal("bad-input", $"{JsonNode.Parse(File.ReadAllText(copy.At("artifacts/run.json")))!["failureKind"]}");
     }
 
     [Theory]

@@ -59,6 +59,9 @@ internal sealed class NetworkConditions(VirtualClock clock)
     /// <summary>Set this to delay and count the requests that commands send.</summary>
     public RoundTrips? RoundTrips { get; set; }
 
+    /// <summary>The name of a <see cref="Write"/> to one of AWS's JSON APIs that IAM denies.</summary>
+    public string? DeniedWrite { get; set; }
+
     /// <summary>Whether a Quorum command makes the current call. Calls from the test and its background load are never disturbed.</summary>
     private static bool IsCommandCall => Invocation.Current is not null;
 
@@ -67,6 +70,12 @@ internal sealed class NetworkConditions(VirtualClock clock)
     {
         if (IsCommandCall && UnavailableServices.Any(service => IsSignedFor(request, service)))
             return new(HttpStatusCode.ServiceUnavailable) { Content = new StringContent(""), RequestMessage = request };
+
+        if (IsCommandCall && DeniedWrite is not null && Write.Of(request, body)?.Name == DeniedWrite)
+        {
+            var denial = new StringContent("""{"__type":"AccessDeniedException","message":"A policy denies this call"}""");
+            return new(HttpStatusCode.BadRequest) { Content = denial, RequestMessage = request };
+        }
 
         if (!LimitsRates || !IsCommandCall || OperationOf(request, body) is not { } operation) return null;
 

@@ -18,12 +18,12 @@ internal sealed partial record Write(string Name, string? Resource = null)
     public bool IsLockOperation => Name.EndsWith("/roll/lock", StringComparison.Ordinal);
 
     /// <summary>
-    /// Whether the call counts as a change. These calls do not count: lock operations, the records of who runs Curl and who locks the
+    /// Whether the call counts as a change. These calls do not count: lock operations, the records of runs and of who locks the
     /// stack, verifications and their log lines, and index refreshes.
     /// </summary>
     public bool IsAChange => !IsLockOperation
         && Name is not ("CreateLogStream" or "PutLogEvents")
-        && Name.Split('/') is not ([.., "roll", "curl" or "stack"] or [.., "_verify" or "_refresh"]);
+        && Name.Split('/') is not ([.., "roll", "runs" or "stack"] or [.., "_verify" or "_refresh"]);
 
     /// <summary>
     /// Whether the call is one of many similar calls: a lock heartbeat, a write proof's document, or a change to a stack resource. A

@@ -61,6 +61,7 @@ public sealed class CompleteOutputTests : LabScenario
         Assert.Equal(200, output.AsSpan().Count("es-a1 entry "));
         Assert.Contains($"entry {lineCount}\n", output);
         Assert.Equal(isTruncated, output.Contains($"logs tail {group} --since 1h --log-stream-name-prefix es-a1/"));
+        Assert.Equal(isTruncated, output.Contains($"filter-log-events --log-group-name {group} --log-stream-name-prefix es-a1/ --start-"));
     }
 
     [Theory]
@@ -68,6 +69,7 @@ public sealed class CompleteOutputTests : LabScenario
     [InlineData("Logs --since 4h", 0)]
     [InlineData("Logs --since 6h", 300)]
     [InlineData("Logs --since 3d", 300)]
+    [InlineData("Logs --since 9999d", 300)]
     public async Task Logs_SinceADuration_PrintsAllLinesOfThatPeriod(string command, int lineCount)
     {
         var group = $"/quorum/{Lab.ClusterName}/elasticsearch";

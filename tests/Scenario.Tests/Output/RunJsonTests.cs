@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Base.Cluster;
 using Quorum.Foundation;
 using Quorum.Scenarios.Base.Stack;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Output;
 
@@ -56,6 +58,86 @@ public sealed class RunJsonTests : LabScenario
         await Lab.MustAsync($"Deploy --dry-run {confirmations.Single()}");
     }
 
+    [Theory]
+    [InlineData("--slots-per-zone 2", "")]
+    [InlineData("--volume-size 2000", "volume")]
+    [InlineData("--elasticsearch-version 8.17.3", "version")]
+    [InlineData("--infra-options logRetentionDays=7", "retention")]
+    public async Task Plan_ListsWhatCannotBeUndoneOrTakesSomethingAway(string options, string kinds)
+    {
+        Lab.ConfigureRecovery("71mb");
+
+        Assert.Equal(kinds, LossKindsOf(await JsonOfAsync($"Plan {options}")));
+    }
+
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    public async Task Plan_ThatRemovesSlotsAndAUser_ListsBoth()
+    {
+        Lab.Copy.Write("cluster/users.yml", "ada: {read: [books]}\nbob: {read: [books]}");
+        await Lab.MustAsync("Deploy");
+        Lab.Copy.Write("cluster/users.yml", "ada: {read: [books]}");
+
+        Assert.StartsWith("slot removal", LossKindsOf(await JsonOfAsync("Plan --slots-per-zone 1")));
+    }
+
+    [Fact]
+    public async Task FailureKind_TellsARefusalABusyLockAndAFailureApart()
+    {
+        Assert.Null((await JsonOfAsync("Snapshot"))["failureKind"]);
+        Assert.Equal("refused", await KindOfAsync("Destroy"));
+        Assert.Equal("refused", await KindOfAsync("Deploy --vpc-cidr 10.99.0.0/16"));
+        Assert.Equal("bad-input", await KindOfAsync("Restart --slot-to-restart es-z9"));
+        await Lab.OnClusterAsync(async (context, _) =>
+        {
+            await using var hold = await context.Lock.HoldAsync(Lab.Cancellation);
+            Assert.Equal("busy", await KindOfAsync("Restart"));
+            return true;
+        });
+        Lab.BreakConfiguration();
+        Assert.Equal("failed", await KindOfAsync("Deploy"));
+        await Lab.StopAsync("es-a1");
+        Assert.Equal("failed", await KindOfAsync("Smoke"));
+
+        async Task<string> KindOfAsync(string command) => $"{(await JsonOfAsync(command))["failureKind"]}";
+    }
+
+    [Fact]
+    public async Task Deploy_ThatIsCancelled_HasTheSlotsThatItRestarted()
+    {
+        Lab.ConfigureRecovery("71mb");
+        var before = await Lab.TasksBySlotAsync();
+        using var ctrlC = new CancellationTokenSource();
+        Runner? runner = null;
+        runner = new() { BeforeEachWrite = CancelAtTheSecondStop };
+        LabRun? run = null;
+
+        await runner.RunAsync(async () => run = await Lab.RunAsync("Deploy", ctrlC: ctrlC.Token));
+
+        var json = JsonNode.Parse(File.ReadAllText(Lab.PathOf("artifacts/run.json")))!;
+        var restarted = Texts(json["restartedSlots"]);
+        var after = await Lab.TasksBySlotAsync();
+        Assert.Equal("interrupted", $"{json["failureKind"]}");
+        Assert.InRange(restarted.Length, 1, 2);
+        Assert.All(restarted, slot => Assert.NotEqual(before[slot], after.GetValueOrDefault(slot)));
+        Assert.Contains($"This run restarted {Words.List(restarted)} before it was interrupted.", run!.Output);
+
+        void CancelAtTheSecondStop()
+        {
+            if (runner!.Writes.Count(write => write.StopsANode) == 2) ctrlC.Cancel();
+        }
+    }
+
+    [Fact]
+    public async Task Result_ThatCannotBePrinted_StillGetsItsFileAndItsReport()
+    {
+        File.Delete(Lab.PathOf("artifacts/report.html"));
+
+        var run = await Lab.RunAsync(["Snapshot", "--json"], new() { JsonOutput = new FullDisk() });
+
+        Assert.True(run.Succeeded && File.Exists(Lab.PathOf("artifacts/report.html")) && File.Exists(Lab.PathOf("artifacts/run.json")));
+    }
+
     [Fact]
     public async Task Plan_ThatIsRefused_HasTheRefusalAndItsOverride()
     {
@@ -79,6 +161,7 @@ public sealed class RunJsonTests : LabScenario
 
         Assert.NotNull(ofAnother["plan"]);
         Assert.Null(ofAnother["plan"]!["restarts"]);
+        Assert.Equal("unknown", LossKindsOf(ofAnother));
     }
 
     [Theory]
@@ -130,11 +213,14 @@ public sealed class RunJsonTests : LabScenario
 
         var author = $"{(await JsonOfAsync("History"))["deployments"]![0]!["by"]}";
 
-        Assert.Equal(caller.Arn, $"arn:aws:iam::{caller.Account}:{author}");
+        Assert.Equal($"{Environment.UserName} as {caller.Arn.Split(':')[^1]}", author);
         Assert.Contains('/', author);
     }
 
     private static string[] Texts(JsonNode? list) => list.Deserialize<string[]>()!;
+
+    private static string LossKindsOf(JsonNode run) =>
+        string.Join(' ', run["plan"]!["losses"]!.AsArray().Select(loss => $"{loss!["kind"]}").Distinct());
 
     private async Task<JsonNode> JsonOfAsync(string command)
     {
@@ -145,5 +231,10 @@ public sealed class RunJsonTests : LabScenario
         var json = JsonNode.Parse($"{printed}")!;
         Assert.Equal(run.Succeeded, (bool)json["succeeded"]!);
         return json;
+    }
+
+    private sealed class FullDisk : StringWriter
+    {
+        public override void Write(string? value) => throw new IOException("No space left on device");
     }
 }

@@ -13,7 +13,8 @@ internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
 
     /// <param name="slot">Null for all slots.</param>
     /// <exception cref="InputException">The cluster has no such slot.</exception>
-    public Task<IReadOnlyList<LogLine>> ReadLastLinesAsync(string? slot, int lines, CancellationToken cancellation, TimeSpan? period = null)
+    public Task<(List<LogLine> Lines, bool AreAll)> ReadLastLinesAsync(
+        string? slot, int lines, TimeSpan period, CancellationToken cancellation)
     {
         var names = infra.Slots.Select(each => each.Name).ToList();
         if (infra.Kibana is not null) names.Add(KibanaComponent.Name);
@@ -21,6 +22,6 @@ internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
         if (slot is not null && !names.Contains(slot))
             throw new InputException([new("LogsOf", slot, $"one of {Words.List(names)}")]);
 
-        return new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock).LastAsync(slot, lines, cancellation, period);
+        return new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock).LastAsync(slot, lines, period, cancellation);
     }
 }

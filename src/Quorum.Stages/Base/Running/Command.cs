@@ -59,6 +59,16 @@ internal abstract record Command
     /// <summary>True if the runner records this command as work in progress until it finishes.</summary>
     public virtual bool IsRecorded => HoldsLock;
 
+    /// <summary>
+    /// What History lists from the command's first lasting change on. Null if the list of deployments has the command, or if it only tests.
+    /// </summary>
+    public virtual string? NameInHistory => HoldsLock && DeployTarget is null
+        ? WorkOption.LineOf(Name, IsRecorded ? WorkOption.Of(ResumeCommand) : [])
+        : null;
+
+    /// <summary>The files that the command writes to <c>artifacts/</c>, besides those that the runner writes for it.</summary>
+    public virtual IEnumerable<string> ResultFiles => [];
+
     /// <summary>The command that finishes this one after an interruption. Its options must hold no secret.</summary>
     public virtual Advice ResumeCommand => CommandOptions.Of(this);
 

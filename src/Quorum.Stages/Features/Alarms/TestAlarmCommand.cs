@@ -13,6 +13,8 @@ internal sealed record TestAlarmCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override string? NameInHistory => null;
+
     /// <summary>An interrupted run is not recorded as unfinished, because the test alarm resets by itself.</summary>
     public override bool IsRecorded => false;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Quorum.Base.Clients.Changes;
 using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Running;
 using Quorum.Foundation;
@@ -34,6 +34,9 @@ internal sealed record CurlCommand(
     /// be stored.
     /// </summary>
     public override bool IsRecorded => false;
+
+    /// <summary>The command records its request itself, before it sends it.</summary>
+    public override string? NameInHistory => null;
 
     // The body may come from a pipe, which can be read only once.
     private string? BodyText => field ??= CurlRequest.ReadBody(CurlBody);
@@ -95,9 +98,7 @@ internal sealed record CurlCommand(
                 $"add --confirm {run.Settings.ClusterName} to the command");
         }
 
-        // Log the write request in SSM before sending it, so that it is logged even if the response is lost. SSM adds the time and the
-        // caller's identity.
-        await run.Context.Records.WriteAsync(RecordName.Curl, Describe(login), run.Cancellation);
+        await run.Context.Runs.BeginAsync($"{Name} {Request.WithoutIds}{(login is null ? "" : $" as {login.User}")}");
 
         var response = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);
         run.Output.Print(Encoding.UTF8.GetString(response.Bytes).TrimEnd());

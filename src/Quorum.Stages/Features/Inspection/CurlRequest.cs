@@ -75,6 +75,13 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
                 : new ByteArrayContent(Body) { Headers = { ContentType = new("application/json") } },
         };
 
+    /// <summary>The method, with the index and its API or with a cluster's API. The rest of a path can hold a document's id.</summary>
+    public string WithoutIds => Path.Split('?')[0].Split('/', StringSplitOptions.RemoveEmptyEntries) switch
+    {
+        [[not '_', ..] index, ['_', ..] api, ..] => $"{Method} /{index}/{api}",
+        var parts => $"{Method} /{parts.FirstOrDefault()}",
+    };
+
     /// <summary>Returns the method and the path. The query string is omitted, because it can contain a request body.</summary>
     public override string ToString() => $"{Method} /{Path.TrimStart('/').Split('?')[0]}";
 

@@ -33,18 +33,22 @@ internal sealed partial record LogsCommand(string? LogsOf, string? Since = null)
         var cluster = await run.ClusterAsync();
         var (since, limit) = Since is null ? ("1h", ClusterLogs.DefaultLineCount) : (Since, MaxLinesOfAPeriod);
         var period = TimeSpan.FromMilliseconds(EsValue.Milliseconds(since)!.Value);
-
-        // One extra line shows whether any are left out.
-        var lines = await new ClusterLogs(run.Context, cluster.Infra).ReadLastLinesAsync(LogsOf, limit + 1, run.Cancellation, period);
+        var (lines, areAll) = await new ClusterLogs(run.Context, cluster.Infra).ReadLastLinesAsync(LogsOf, limit, period, run.Cancellation);
 
         var format = period.Days > 0 ? "yyyy-MM-dd HH:mm:ss.fff" : "HH:mm:ss.fff";
-        foreach (var line in lines.TakeLast(limit))
+        foreach (var line in lines)
             run.Output.Print(Redaction.Shared.Apply($"{line.At.ToString(format, CultureInfo.InvariantCulture)} {line.Slot} {line.Text}"));
-        if (lines.Count == 0) run.Output.Say($"no log lines were written within the last {Since ?? "hour"}");
-        if (lines.Count <= limit) return;
+        if (lines is [] && areAll) run.Output.Say($"no log lines were written within the last {Since ?? "hour"}");
+        if (areAll) return;
 
-        var tail = run.Settings.AwsCli.With("--region", cluster.Infra.Region, "logs", "tail", cluster.Infra.LogGroup, "--since", since);
-        if (LogsOf is not null) tail = tail.With("--log-stream-name-prefix", $"{LogsOf}/");
-        run.Output.Say($"These are only the newest {limit} lines. To read the whole last {Since ?? "hour"}: {tail}");
+        var logs = run.Settings.AwsCli.With("--region", cluster.Infra.Region, "logs");
+        string[] ofSlot = LogsOf is null ? [] : ["--log-stream-name-prefix", $"{LogsOf}/"];
+        var tail = logs.With("tail", cluster.Infra.LogGroup, "--since", since).With(ofSlot);
+        var now = run.Context.Clock.Now;
+        var search = logs.With("filter-log-events", "--log-group-name", cluster.Infra.LogGroup).With(ofSlot)
+            .With("--start-time", $"{(now - period).ToUnixTimeMilliseconds()}", "--end-time", $"{now.ToUnixTimeMilliseconds()}")
+            .With("--filter-pattern", "ERROR");
+        run.Output.Say($"These are only the newest {lines.Count} lines. To read the whole last {Since ?? "hour"}: {tail}");
+        run.Output.Say($"To search a period, given in milliseconds since 1970, for a word: {search}");
     }
 }

@@ -16,12 +16,19 @@ internal sealed partial class TeamClient(HttpMessageInvoker http, IReadOnlyList<
 
     private readonly NodeFailover _nodes = new(http, nodes);
 
-    /// <summary>A search of all indices or of some. Other APIs take a name in that place, as in <c>/_scripts/_search</c>.</summary>
-    [GeneratedRegex(@"\A(/_all|/[^/_][^/]*)?/_(search|count|msearch|mget)\z")]
-    private static partial Regex SearchPath { get; }
+    /// <summary>Is awaited before each write is sent.</summary>
+    public Func<CancellationToken, Task>? BeforeWrite { get; init; }
+
+    /// <summary>
+    /// The requests other than GET and HEAD that only read. Other APIs take a name in an index's place, as in <c>/_scripts/_search</c>.
+    /// </summary>
+    [GeneratedRegex(
+        @"\A(POST (/_all|/[^/_][^/]*)?/_(m?search(/template)?|count|mget|analyze|field_caps|pit|validate/query)"
+        + @"|(POST|DELETE) /_search/scroll(/[^/]+)?|DELETE /_pit)\z")]
+    private static partial Regex Read { get; }
 
     /// <param name="user"><c>elastic</c>, or the name of an application or a person.</param>
-    public static async Task<HttpClient> OpenAsync(CommandRun run, string user, bool isDryRun)
+    public static async Task<HttpClient> OpenAsync(CommandRun run, string user, bool isDryRun, Func<CancellationToken, Task> beforeWrite)
     {
         if (Account.NameProblem(user) is { } expected) throw new InputException([new("login", user, $"expected {expected}")]);
 
@@ -31,10 +38,11 @@ internal sealed partial class TeamClient(HttpMessageInvoker http, IReadOnlyList<
         if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", Advice.Deploy);
 
         await PrivateRoute.RequireAsync(run, cluster, user, login);
-        return new(new TeamClient(new(cluster.Connections.CreateHandler(login)), nodes, isDryRun)) { BaseAddress = Address };
+        var handler = new TeamClient(new(cluster.Connections.CreateHandler(login)), nodes, isDryRun) { BeforeWrite = beforeWrite };
+        return new(handler) { BaseAddress = Address };
     }
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var (method, address) = (request.Method, request.RequestUri!);
         if (address.Host != Address.Host)
@@ -42,13 +50,14 @@ internal sealed partial class TeamClient(HttpMessageInvoker http, IReadOnlyList<
                 $"Nothing was sent to {address.Host}, because this HttpClient reaches only the cluster.",
                 "give a path such as _cat/indices; for another server, create an HttpClient of your own");
 
-        var isSearch = method == HttpMethod.Post && SearchPath.IsMatch(address.AbsolutePath);
-        if (isDryRun && !isSearch && CurlRequest.IsWrite(method.Method))
+        var isWrite = CurlRequest.IsWrite(method.Method) && !Read.IsMatch($"{method} {address.AbsolutePath}");
+        if (isDryRun && isWrite)
             throw new StageException(
                 $"Nothing was sent: {method} {address.AbsolutePath} is a write, and this is a dry run.",
                 "omit --dry-run, or let your target skip its writes if CurrentRun.IsDryRun is true");
 
-        return _nodes.SendAsync(request, cancellationToken);
+        if (isWrite && BeforeWrite is not null) await BeforeWrite(cancellationToken);
+        return await _nodes.SendAsync(request, cancellationToken);
     }
 
     protected override void Dispose(bool disposing)

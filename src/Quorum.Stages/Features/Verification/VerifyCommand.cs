@@ -19,6 +19,8 @@ internal sealed record VerifyCommand : Command
 {
     public override Effect Effect => Effect.Reads;
 
+    public override IEnumerable<string> ResultFiles => ["verify-checks.json"];
+
     /// <exception cref="StageException">A check failed. The exception carries the <see cref="VerifyResult"/>.</exception>
     public override Task<StageOutcome> RunAsync(CommandRun run) => VerifyAsync(run, runsWriteChecks: true);
 

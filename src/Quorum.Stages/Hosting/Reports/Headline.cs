@@ -59,7 +59,7 @@ internal sealed partial class Headline(RunReport report)
     private string FailureText()
     {
         var failed = _stages.Find(stage => stage.Result == StageResult.Failed);
-        if (failed is null) return "the run failed";
+        if (failed is null) return _subject.Stop == StopReason.Interrupted ? "the run was interrupted" : "the run failed";
 
         var command = CommandLabel([failed]);
         if (_subject.IsDryRun) command = $"a dry run of {command}";

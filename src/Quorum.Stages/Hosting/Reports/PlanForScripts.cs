@@ -10,6 +10,10 @@ internal sealed class PlanForScripts(DeploymentPlan plan)
 
     public IReadOnlyList<string> Differences => plan.Differences;
 
+    public IReadOnlyList<PlannedLoss> Losses => plan.Losses;
+
+    public IReadOnlyList<string> OwnTargets => plan.OwnTargets;
+
     public IReadOnlyList<string>? Restarts => plan.RestartedSlots;
 
     public IEnumerable<RefusalJson> Refusals =>

@@ -38,9 +38,12 @@ internal sealed class RunJson(BuildInput input, RunReport report, RunResults res
 
     public string? Failure => Succeeded ? null : report.Failure;
 
+    public string? FailureKind => Succeeded ? null : JsonNamingPolicy.KebabCaseLower.ConvertName($"{report.Subject.FailureKind}");
+
     public string? Image => results.Pushed?.ByDigest;
 
-    public IEnumerable<string> RestartedSlots => (report.Roll?.Slots ?? []).Where(slot => slot.IsRolled).Select(slot => slot.Name);
+    public IEnumerable<string> RestartedSlots =>
+        report.Roll?.Slots.Where(slot => slot.IsRolled).Select(slot => slot.Name) ?? report.Subject.RestartedSlots;
 
     public IEnumerable<StageJson> Stages => report.Stages.Select(
         stage => new StageJson(stage.Stage, $"{stage.Result}", stage.Summary, Math.Round(stage.Duration.TotalSeconds, 1), stage.Next));
@@ -52,6 +55,8 @@ internal sealed class RunJson(BuildInput input, RunReport report, RunResults res
     public PlanForScripts? Plan => _plan is null ? null : new(_plan.Plan);
 
     public IEnumerable<DeploymentJson>? Deployments => _history?.History.Deployments.Reverse().Select(DeploymentOf);
+
+    public IEnumerable<RunEntry>? Runs => results.Of<List<RunEntry>>();
 
     /// <summary>Returns the object as masked text.</summary>
     public override string ToString() => Redaction.Shared.ApplyToJson(JsonSerializer.Serialize(this, Format));

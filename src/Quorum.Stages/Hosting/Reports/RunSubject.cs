@@ -13,6 +13,11 @@ internal sealed record RunSubject
 
     public StopReason Stop { get; init; }
 
+    public FailureKind FailureKind { get; init; }
+
+    /// <summary>The slots that the run has restarted. They are also known if no roll got as far as its report.</summary>
+    public IReadOnlyList<string> RestartedSlots { get; init; } = [];
+
     /// <summary>The checkout's short commit hash for display, or null without git.</summary>
     public string? Commit { get; init; }
 

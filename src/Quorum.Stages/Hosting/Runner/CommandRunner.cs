@@ -5,15 +5,17 @@ using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Stack;
+using Quorum.Base.Stack.Engines;
 using Quorum.Features.History;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Hosting.Reports;
 using Quorum.Pipeline.BuildImage;
+using Quorum.Pipeline.Plan;
 using Quorum.Pipeline.Plan.Guards;
 using Quorum.Pipeline.ProvisionInfra;
 using Quorum.Pipeline.RollService;
-using Quorum.Rollout.Driving;
+using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Hosting.Runner;
 
@@ -32,6 +34,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private Exception? _failure;
     private Command? _firstIncomplete;
     private StopReason? _stopReason;
+    private bool _hasChanged;
     private RunDeadline? _deadline;
 
     /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
@@ -53,6 +56,12 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// </summary>
     public bool HasOtherTargets { get; init; }
 
+    /// <summary>True once the process is about to exit, so that it must no longer take the lock.</summary>
+    public bool IsExiting { get; set; }
+
+    /// <summary>The kind of the run's first failure, or null.</summary>
+    public FailureKind? FirstFailure { get; set; }
+
     public StageContext Context { get; private set; }
 
     public RunResults Results { get; } = new();
@@ -63,6 +72,8 @@ internal sealed class CommandRunner : IAsyncDisposable
         DeployTarget = _plan.LastOrDefault(command => command.DeployTarget is not null)?.DeployTarget,
         IsDryRun = DryRun,
         Stop = _stopReason ?? StopReason.Failed,
+        FailureKind = FirstFailure ?? FailureKind.Failed,
+        RestartedSlots = Context.Aws.StoppedSlots.Restarted,
     };
 
     /// <summary>Returns everything that is wrong with the options of these commands.</summary>
@@ -99,6 +110,33 @@ internal sealed class CommandRunner : IAsyncDisposable
         {
             throw known;
         }
+    }
+
+    /// <summary>Records the failure of a command or of a team's own target, for the report and for History.</summary>
+    /// <param name="mayBeARefusal">False for a target that only checks something, or that is not Quorum's.</param>
+    public Task RecordFailureAsync(string target, Exception failure, CancellationToken interrupt, bool mayBeARefusal = false)
+    {
+        Results.KeepEvidenceOf(failure);
+        var isQuorumsDecision = failure.GetBaseException() is StageException and not StackException;
+        var kind = failure switch
+        {
+            _ when interrupt.IsCancellationRequested => FailureKind.Interrupted,
+            { InnerException: OutOfTimeException } => FailureKind.OutOfTime,
+            _ when Results.LockedMessage is not null => FailureKind.Busy,
+            InputException or { InnerException: InputException } => FailureKind.BadInput,
+            _ when mayBeARefusal && !_hasChanged && isQuorumsDecision => FailureKind.Refused,
+            _ => FailureKind.Failed,
+        };
+        FirstFailure ??= kind;
+        _stopReason ??= kind switch
+        {
+            FailureKind.Interrupted => StopReason.Interrupted,
+            FailureKind.OutOfTime => StopReason.OutOfTime,
+            FailureKind.Busy => StopReason.Locked,
+            _ when !DryRun && Subject.IsBeforeSmokeTest(target) && _workRecorder.HasChangedNothing(failure) => StopReason.BeforeAnyChange,
+            _ => StopReason.Failed,
+        };
+        return HistoryRecorder.FailAsync(Context, target, failure, kind, mayTakeLock: kind != FailureKind.Busy && !IsExiting);
     }
 
     public async ValueTask DisposeAsync()
@@ -147,6 +185,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         var keepsTheCheckout = command is BuildImageCommand or { DeployTarget: not null } or { Effect: Effect.Reads };
         if (HasOtherTargets || !keepsTheCheckout) _gitAnswers.Discard();
         GitAnswers.Current.Value = keepsTheCheckout ? _gitAnswers : null;
+        Context.Aws.Changes.OnLastingChange = () => NoteChange(command);
 
         try
         {
@@ -158,13 +197,12 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            _stopReason ??= StopReasonOf(command, failure, interrupt);
+            var mayBeARefusal = command is PlanCommand or BuildImageCommand or ({ HoldsLock: true } and not SmokeCommand);
+            await RecordFailureAsync(command.Name, failure, interrupt, mayBeARefusal);
             if (_stopReason == StopReason.OutOfTime) Results.CanResume = _deadline!.HasProgressed;
 
-            await HistoryRecorder.FailAsync(command, run, failure);
             await _workRecorder.FailAsync(command, run, failure);
             await ReleaseLockAsync();
-            Results.KeepEvidenceOf(failure);
             Results.Store(HeldBackException.FindIn(failure) ?? Results.Of<HeldBackException>());
             _failure = failure;
             throw;
@@ -172,6 +210,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         finally
         {
             Context.Facts.IsCaching = false;
+            Context.Aws.Changes.OnLastingChange = null;
         }
     }
 
@@ -181,17 +220,17 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (Context.Shortfalls.ToException() is not { } failure) return;
 
         _firstIncomplete ??= finished;
-        if (finished.Name == _plan[^1].Name) await _display.ShowAsync(_firstIncomplete, Context, _ => throw failure, interrupt);
+        if (finished.Name != _plan[^1].Name) return;
+
+        FirstFailure ??= FailureKind.Incomplete;
+        await _display.ShowAsync(_firstIncomplete, Context, _ => throw failure, interrupt);
     }
 
-    private StopReason StopReasonOf(Command command, Exception failure, CancellationToken interrupt)
+    /// <summary>The change does not wait for its record, which would cost each command a round trip.</summary>
+    private void NoteChange(Command command)
     {
-        if (interrupt.IsCancellationRequested) return StopReason.Interrupted;
-        if (failure.InnerException is OutOfTimeException) return StopReason.OutOfTime;
-        if (failure is RollLockedException || Results.LockedMessage is not null) return StopReason.Locked;
-
-        var isUntouched = !DryRun && Subject.IsBeforeSmokeTest(command.Name) && _workRecorder.HasChangedNothing(failure);
-        return isUntouched ? StopReason.BeforeAnyChange : StopReason.Failed;
+        _hasChanged = true;
+        if (command.NameInHistory is { } name) _ = Context.Runs.BeginAsync(name);
     }
 
     private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)
@@ -212,6 +251,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         var outcome = await RunWithDeadlineAsync(command, run with { Work = work });
         outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome);
         outcome = await _workRecorder.CloseAsync(command, run, outcome);
+        await Context.Runs.EndAsync(HistoryRecorder.SuccessOf(Context));
 
         var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
         if (next is not { HoldsLock: true }) await ReleaseLockAsync();

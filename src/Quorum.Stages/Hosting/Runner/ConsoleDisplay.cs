@@ -22,6 +22,9 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
 
     public UserPrompt Prompt { get; init; } = UserPrompt.OfThisProcess;
 
+    /// <summary>Is held while an outcome is added, because a signal's handler may end the run on another thread.</summary>
+    public Lock Gate { get; } = new();
+
     /// <summary>The outcomes for the report. Commands that only display information are excluded.</summary>
     public List<StageOutcome> Outcomes { get; } = [];
 
@@ -76,7 +79,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataCons
 
     private void Show(StageOutcome outcome, StageContext context)
     {
-        Outcomes.Add(outcome);
+        lock (Gate) Outcomes.Add(outcome);
         RunSummary.WriteStage(console, outcome);
         new ArtifactStore(context.Settings.ArtifactsFolder, Redaction.Shared) { Warn = line => console.Say(line) }.Save(outcome);
     }

@@ -3,8 +3,8 @@ using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Running;
 using Quorum.Features.History;
 using Quorum.Foundation;
+using Quorum.Hosting.Reports;
 using Quorum.Pipeline.RollService;
-using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Hosting.Runner;
 
@@ -23,40 +23,57 @@ internal sealed class HistoryRecorder(IReadOnlyList<Command> plan)
         if (!command.HoldsLock || rollFollows || run.Context.Deployed.Entry is not { Result: null } entry) return outcome;
 
         var isRefused = run.Results.Of<HeldBackException>() is not null;
-        await run.Context.Deployed.CloseAsync(isRefused ? RefusedResult : HistoryEntry.Completed, run.Cancellation);
+        await run.Context.Deployed.CloseAsync(isRefused ? RefusedResult : SuccessOf(run.Context), run.Cancellation);
         if (!entry.IsListed) return outcome;
 
         return outcome.With($"Deployment {entry.Number}", Words.List(entry.Lines(), MaxChangesReported, none: "no changes"));
     }
 
-    /// <summary>
-    /// Marks the run as failed in the deployment history. Does nothing if the run was interrupted, because the process must then exit
-    /// quickly.
-    /// </summary>
-    public static async Task FailAsync(Command command, CommandRun run, Exception failure)
-    {
-        if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
-        if (run.Context.Deployed.Entry is not { IsListed: true } entry || ResultOf(entry, command, failure) is not { } result) return;
+    /// <summary>Returns the result of a command that did not fail itself.</summary>
+    public static string SuccessOf(StageContext context) =>
+        context.Shortfalls.ToException() is null ? HistoryEntry.Completed : $"{HistoryEntry.Completed}, but a part was left undone";
 
+    /// <summary>Records that a target did not succeed, for the run's deployment and for the target's own entry.</summary>
+    /// <param name="mayTakeLock">False if the lock is known to be busy, or the process is about to exit.</param>
+    public static async Task FailAsync(StageContext context, string target, Exception failure, FailureKind kind, bool mayTakeLock)
+    {
+        var ending = kind == FailureKind.Interrupted ? "was interrupted" : "failed";
+        if (context.Deployed.Entry is { IsListed: true } entry && ResultOf(entry, target, failure, kind, ending) is { } result)
+        {
+            var mayWrite = context.Lock.LostTo is null && (mayTakeLock || context.Lock.IsHeld);
+            var isRecorded = mayWrite && await TryCloseAsync(context, result);
+            if (!isRecorded && entry.IsCompleted) await context.Runs.BeginAsync($"{target}, after deployment {entry.Number},");
+        }
+
+        await context.Runs.EndAsync(ending);
+    }
+
+    private static async Task<bool> TryCloseAsync(StageContext context, string result)
+    {
         try
         {
-            // Take the cluster's lock to update the history, because a failed smoke test may have run without the lock.
-            await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
-            await run.Context.Deployed.CloseAsync(result, run.Cancellation);
+            // A smoke test or a team's target may have run without the lock.
+            await using var hold = await context.Lock.HoldAsync(CancellationToken.None);
+            await context.Deployed.CloseAsync(result, CancellationToken.None);
+            return true;
         }
         catch (Exception)
         {
-            // An error in updating the history must not hide the command's original failure.
+            // An error in updating the history must not hide the original failure.
+            return false;
         }
     }
 
-    private static string? ResultOf(HistoryEntry entry, Command command, Exception failure) => failure switch
+    /// <returns>Null if the entry stays as it is. An interrupted deployment is listed as not finished.</returns>
+    private static string? ResultOf(HistoryEntry entry, string target, Exception failure, FailureKind kind, string ending) => failure switch
     {
-        _ when entry.IsCompleted && command is SmokeCommand => $"{HistoryEntry.Completed}, but the smoke test failed",
-        _ when entry.Result is not null => null,
+        _ when entry.IsCompleted => $"{entry.Result}, {(entry.Result == HistoryEntry.Completed ? "but" : "and")} {NameOf(target)} {ending}",
+        _ when entry.Result is not null || kind == FailureKind.Interrupted => null,
         RollEndedException { IsRolledBack: true } => HistoryEntry.RolledBack,
         RollEndedException { Report.Outcome: var outcome } => $"{outcome} during the roll",
         { InnerException: OutOfTimeException } => "stopped early: the job's timeout or the credentials' expiry was near",
-        _ => $"failed in {command.Name}",
+        _ => $"failed in {target}",
     };
+
+    private static string NameOf(string target) => target is "Smoke" or "SmokeTestCluster" ? "the smoke test" : target;
 }

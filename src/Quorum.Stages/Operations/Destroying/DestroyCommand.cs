@@ -24,6 +24,8 @@ internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Com
 
     public override Effect Effect => Effect.ChangesStack;
 
+    public override string? NameInHistory => null;
+
     public override bool AcceptsAllowOption => true;
 
     private string[] DataToDelete => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];

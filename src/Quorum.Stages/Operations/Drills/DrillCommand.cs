@@ -15,6 +15,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override IEnumerable<string> ResultFiles => DrillKinds.Names.Contains(DrillKind) ? [$"drill-{DrillKind}.json"] : [];
+
     public override bool StopsNodes => true;
 
     public override string Example => "--drill-kind node";

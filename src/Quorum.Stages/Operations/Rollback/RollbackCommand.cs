@@ -21,6 +21,10 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override string? NameInHistory => null;
+
+    public override IEnumerable<string> ResultFiles => ["roll.json"];
+
     private static Remedy RevertAdvice => $"to undo a later deployment, revert its commit and deploy; see {Advice.Docs("wrong-deploy")}";
 
     public override async Task AskAsync(CommandRun run)

@@ -80,6 +80,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             ChangesDefinitions = declared.HasChanges,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
             Removals = [.. Removals.FindInStack(state.Graph, context.Settings.Infra), .. definitionRemovals ?? []],
+            AreRemovalsKnown = definitionRemovals is not null || !declared.HasChanges || present is null,
             RevertNotice = await guard.DescribeRevertAsync(cancellation),
             OtherEffects = [.. expiries.Effects(changesDeclarations: declared.HasChanges)],
             Differences = [.. next.Changes().Union(RestartCause.Of(next))],

@@ -22,6 +22,11 @@ internal sealed record DeploymentPlan(
     /// <summary>The slots that would restart, or null if the plan cannot tell.</summary>
     public IReadOnlyList<string>? RestartedSlots { get; init; }
 
+    public IReadOnlyList<PlannedLoss> Losses { get; init; } = [];
+
+    /// <summary>The team's own targets that Deploy would run. Quorum cannot know what they change.</summary>
+    public IReadOnlyList<string> OwnTargets { get; init; } = [];
+
     public MonthlyCost? Cost { get; init; }
 
     /// <summary>The changes from the folder <c>cluster/</c>. Empty if there is no such folder.</summary>

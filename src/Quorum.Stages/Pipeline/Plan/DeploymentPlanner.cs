@@ -40,6 +40,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             _checkout.WithWarnings(facts.ImageText), facts.ResourcesText, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, savedPlan)
         {
             Effects = effects,
+            Losses = [.. PlannedLoss.Of(facts, effects)],
             Declared = facts.DeclaredText,
             Kibana = facts.Kibana,
             Problems = problems,
@@ -111,7 +112,8 @@ internal sealed class DeploymentPlanner(StageContext context)
         ];
         if (effects is []) return [];
 
-        return [.. PlanEffect.ForRemovals(facts.Removals), .. PlanEffect.If(facts.RevertNotice is not null, "revert commits"), .. effects];
+        if (facts.RevertNotice is not null) effects.Insert(0, new("revert commits") { LossKind = "revert" });
+        return [.. PlanEffect.ForRemovals(facts.Removals), .. effects];
     }
 
     /// <summary>Creates a plan when there is nothing to compare with. The plan still shows the resources and their cost.</summary>

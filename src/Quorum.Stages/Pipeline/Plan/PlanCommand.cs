@@ -15,6 +15,11 @@ namespace Quorum.Pipeline.Plan;
 /// </param>
 internal sealed record PlanCommand(string Root, string? Since) : View
 {
+    /// <inheritdoc cref="DeploymentPlan.OwnTargets"/>
+    public IReadOnlyList<string> OwnTargets { get; init; } = [];
+
+    public override IEnumerable<string> ResultFiles => ["plan.json", "topology.mmd"];
+
     public override void Check() => EarlierResult.OfPlan(Root, Since);
 
     protected override async Task ShowAsync(CommandRun run)
@@ -22,7 +27,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         CheckoutReview.Of(run.Context).RequireComplete(SourceFolders.All(run.Settings));
         if (CheckoutFiles.Refusal(run) is { } refusedFiles) throw refusedFiles;
 
-        var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
+        var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation) with { OwnTargets = OwnTargets };
         var github = new GitHubActions(RunEnvironment.Get, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + CommitSuffix(plan.Kept.Commit, github.IsActive));
         run.Results.Store(text);

@@ -13,6 +13,9 @@ namespace Quorum.Pipeline.Plan;
 /// <param name="Lines">The detail lines below the headline, which list the affected slots.</param>
 internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
 {
+    /// <summary>The kind of <see cref="PlannedLoss"/> that the effect is, or null.</summary>
+    public string? LossKind { get; init; }
+
     /// <param name="running">The running versions. There are several during an upgrade, and none before the first deployment.</param>
     public static IEnumerable<PlanEffect> ForVersion(IEnumerable<string> running, QuorumSettings settings)
     {
@@ -21,11 +24,12 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
             ? "--skip-rules omits the snapshot before it"
             : "a snapshot is taken before the first restart";
         return from version in running.Except([wanted])
-               select ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version)
+               let effect = ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version)
                    ? new PlanEffect($"downgrade Elasticsearch {version} → {wanted}")
                    : new PlanEffect(
                        $"upgrade Elasticsearch {version} → {wanted}",
-                       $"upgrade Elasticsearch {version} → {wanted}: this cannot be rolled back; {snapshot}");
+                       $"upgrade Elasticsearch {version} → {wanted}: this cannot be rolled back; {snapshot}")
+               select effect with { LossKind = "version" };
     }
 
     /// <summary>Returns the effects for slots that are added, removed, given a larger volume or restarted.</summary>
@@ -49,7 +53,7 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
             let noteWithCause = current is null || next is null ? note : note.WithItsCause(current, next)
             group noteWithCause.Note by note.Slot into reasons
             select SlotNote.JoinReasons(reasons.Key, reasons);
-        return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown), .. Of("restart", restarted)];
+        return [.. Of("add", added), .. Of("remove", removed, "slot"), .. Of("grow", grown, "volume"), .. Of("restart", restarted)];
     }
 
     /// <param name="changesOutputs">Whether the stack is updated even if no resource changes.</param>
@@ -79,13 +83,13 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
 
     public static IEnumerable<PlanEffect> If(bool condition, string headlinePhrase) => condition ? [new(headlinePhrase)] : [];
 
-    private static IEnumerable<PlanEffect> Of(string verb, IEnumerable<SlotNote> slots)
+    private static IEnumerable<PlanEffect> Of(string verb, IEnumerable<SlotNote> slots, string? lossKind = null)
     {
         var byNote = slots.GroupBy(slot => slot.Note, slot => slot.Slot).ToList();
         if (byNote.Count == 0) return [];
 
         var lines = byNote.Select(names => $"{verb} {Words.List(names)}: {names.Key}");
-        return [new($"{verb} {Words.Count(byNote.Sum(names => names.Count()), "slot")}", [.. lines])];
+        return [new($"{verb} {Words.Count(byNote.Sum(names => names.Count()), "slot")}", [.. lines]) { LossKind = lossKind }];
     }
 }
 

@@ -46,6 +46,9 @@ internal sealed record PlanFacts(InfraPlan Infra, string ImageText, string Resou
 
     public IReadOnlyList<Removal> Removals { get; init; } = [];
 
+    /// <summary>False if <c>cluster/</c> changes, but could not be compared with the cluster.</summary>
+    public bool AreRemovalsKnown { get; init; } = true;
+
     /// <inheritdoc cref="RemovalGuard.DescribeRevertAsync"/>
     public string? RevertNotice { get; init; }
 

@@ -15,7 +15,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     /// <summary>Everything that the plan says besides its changes and its refusals.</summary>
     public IEnumerable<string> AllWarnings => Warnings.Concat(plan.Notes).Append(plan.ComparisonNote ?? "").Where(line => line.Length > 0);
 
-    public string Headline => $"{subject}: Deploy would {Verdict}";
+    public string Headline => $"{subject}: Deploy would {Verdict}{OwnTargetsClause}";
 
     private string Verdict => plan switch
     {
@@ -24,6 +24,10 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         { AdministratorSteps: null } => EffectsText,
         _ => $"first need an administrator, then {EffectsText}",
     };
+
+    private string OwnTargetsClause => plan is { Refusal: null, OwnTargets: [_, ..] targets }
+        ? $"{(plan.Effects is [] ? " itself, but" : ", and")} run your {(targets is [_] ? "target" : "targets")} {Words.List(targets)}"
+        : "";
 
     private string EffectsText => Words.List(plan.Effects.Select(effect => effect.HeadlinePhrase));
 

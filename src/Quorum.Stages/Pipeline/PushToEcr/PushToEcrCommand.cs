@@ -22,6 +22,8 @@ internal sealed record PushToEcrCommand : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override IEnumerable<string> ResultFiles => [Sbom.FileName, $"kibana-{Sbom.FileName}"];
+
     public override string DeployTarget => Name;
 
     /// <exception cref="StageException">The push failed, or the image's scan findings block the deployment.</exception>

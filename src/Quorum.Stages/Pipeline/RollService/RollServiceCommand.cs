@@ -22,6 +22,8 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    public override IEnumerable<string> ResultFiles => ["Logins.json", "RenewDue.json"];
+
     public override bool RestartsNodes => true;
 
     public override string DeployTarget => Name;

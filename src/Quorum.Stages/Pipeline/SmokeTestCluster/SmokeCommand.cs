@@ -22,6 +22,10 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// </summary>
     public override Effect Effect => WriteProbe ? Effect.ChangesCluster : Effect.Reads;
 
+    public override string? NameInHistory => null;
+
+    public override IEnumerable<string> ResultFiles => ["smoke.json"];
+
     /// <summary>
     /// The command to run after an interrupted smoke test. It enables the write probe, because only the probe deletes leftover test
     /// indices.

@@ -44,10 +44,10 @@ public sealed class RecordStoreTests
     {
         var store = new RecordStore(Scripted.Client<IAmazonSimpleSystemsManagement>(_ => throw new InvalidOperationException()), "/q");
 
-        var refusal = await Assert.ThrowsAsync<RefusedPortException>(() => store.WriteAsync(RecordName.Curl, new('é', 2049), default));
+        var refusal = await Assert.ThrowsAsync<RefusedPortException>(() => store.WriteAsync(RecordName.Runs, new('é', 2049), default));
 
         Assert.Equal(
-            "SSM parameter /q/roll/curl would take 4098 bytes, but the limit is 4096. "
+            "SSM parameter /q/roll/runs would take 4098 bytes, but the limit is 4096. "
                 + "Quorum stores its own state in this parameter, and no permission or quota raises the limit",
             refusal.Message);
     }

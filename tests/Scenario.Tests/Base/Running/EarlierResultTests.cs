@@ -38,6 +38,18 @@ public sealed class EarlierResultTests : LabScenario
         Assert.Equal(earlier, Read("smoke.json"));
     }
 
+    [Theory]
+    [InlineData("link", "artifacts", "link/plan.json")]
+    [InlineData("earlier.json", "artifacts/plan.json", "earlier.json")]
+    public async Task Plan_KeepsTheFileThatSinceNames_AlsoThroughASymbolicLink(string link, string target, string since)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege there.");
+        await Lab.MustAsync("Plan");
+        File.CreateSymbolicLink(Lab.PathOf(link), target);
+
+        Assert.Contains("which is assumed to be deployed", (await Lab.MustAsync($"Plan --since {since}")).Output);
+    }
+
     [Fact]
     public async Task Views_ThatFail_RemoveOnlyTheirOwnResults()
     {

@@ -54,5 +54,5 @@ public sealed class TeamAccessTests : LabScenario
     }
 
     private Task<HttpClient> OpenAsync(StageContext context, string login) =>
-        TeamClient.OpenAsync(new(context, new(), new NoOutput(), Lab.Cancellation), login, isDryRun: false);
+        TeamClient.OpenAsync(new(context, new(), new NoOutput(), Lab.Cancellation), login, isDryRun: false, _ => Task.CompletedTask);
 }

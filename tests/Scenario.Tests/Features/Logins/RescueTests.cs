@@ -78,8 +78,8 @@ public sealed class RescueTests : LabScenario
 
         Assert.Equal(1, await client.CountAsync("typed", default));
         using var aws = new AwsClients(Lab.Settings, Lab.Clock);
-        var recorded = await aws.Ssm.FindAsync($"{Lab.Settings.ParameterPath}/roll/curl", default);
-        Assert.Equal("PUT /typed/_doc/1 with 15 bytes as elastic", recorded?.Value);
+        var recorded = await aws.Ssm.FindAsync($"{Lab.Settings.ParameterPath}/roll/runs", default);
+        Assert.Contains("\"Curl PUT /typed/_doc as elastic\"", recorded?.Value);
         Assert.DoesNotContain("private", File.ReadAllText(Path.Combine(Lab.Settings.ArtifactsFolder, "Curl.json")));
         await client.DeleteIndexAsync("typed", default);
         Assert.Equal(3, Assert.Throws<InputException>(new CurlCommand("/", "PATCH", "text", "Ann", null).Check).Problems.Count);

@@ -121,7 +121,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts
     }
 
     /// <summary>Matches the parameters that record the course of a run, which are expected to differ after an interruption.</summary>
-    [GeneratedRegex("/roll/(lock|last-drain|curl|stack|history/.*)$")]
+    [GeneratedRegex("/roll/(lock|last-drain|runs|stack|history/.*)$")]
     private static partial Regex RunRecordPattern { get; }
 
     /// <summary>

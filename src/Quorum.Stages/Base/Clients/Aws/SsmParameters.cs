@@ -17,7 +17,7 @@ internal static class SsmParameters
             var request = new GetParametersRequest { Names = [.. batch], WithDecryption = decrypts };
             var response = await AwsFailures.Classify(
                 $"ssm:GetParameters {batch[0]}", () => ssm.GetParametersAsync(request, cancellation), cancellation);
-            return batch.Select(name => response.Parameters?.Find(parameter => parameter.Name == name));
+            return batch.Select(name => response.Parameters?.Find(found => name == found.Name || name == $"{found.Name}:{found.Version}"));
         }, cancellation);
         return [.. batches.SelectMany(batch => batch)];
     }

@@ -6,7 +6,6 @@ namespace Quorum.Base.Clients.Changes;
 internal static class RecordName
 {
     public const string Bootstrapped = "/bootstrapped";
-    public const string Curl = "/roll/curl";
     public const string Deployed = "/roll/deployed";
     public const string DeployedCommit = "/roll/deployed-commit";
     public const string History = "/roll/history";
@@ -17,12 +16,13 @@ internal static class RecordName
     public const string Repair = "/roll/mend";
     public const string Restore = "/roll/restore";
     public const string Roll = "/roll/record";
+    public const string Runs = "/roll/runs";
     public const string Stack = "/roll/stack";
     public const string TlsState = "/tls/state";
     public const string UnfinishedWork = "/roll/under-way";
 
     /// <summary>SSM parameters that only describe Quorum's runs. Writing them does not count as a change to the cluster.</summary>
-    private static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnfinishedWork];
+    private static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Runs, Stack, UnfinishedWork];
 
     public static bool IsBookkeeping(string parameter) =>
         parameter.Contains($"{History}/", StringComparison.Ordinal)

@@ -21,6 +21,12 @@ internal sealed class WriteNotifier
     /// <summary>Called before each write, possibly concurrently. Null while no command is changing the cluster.</summary>
     public Func<Change, Task>? Listener { get; set; }
 
-    public Task NotifyAsync(Change change) =>
-        change == Change.None ? Task.CompletedTask : Listener?.Invoke(change) ?? Task.CompletedTask;
+    /// <summary>Called before each lasting change that the listener has let pass, possibly concurrently.</summary>
+    public Action? OnLastingChange { get; set; }
+
+    public async Task NotifyAsync(Change change)
+    {
+        if (change != Change.None && Listener is { } listener) await listener(change);
+        if (change == Change.Lasting) OnLastingChange?.Invoke();
+    }
 }

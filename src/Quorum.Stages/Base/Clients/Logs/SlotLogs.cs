@@ -15,12 +15,9 @@ internal sealed record LogLine(DateTimeOffset At, string Stream, string Text)
 internal sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock clock)
 {
     private const int MaxPages = 50, TailLines = 200, MaxSearchPages = 500;
-    /// <summary>
-    /// How far back to search for the latest log lines. The shortest period is tried first, because CloudWatch returns the oldest lines
-    /// first and the entire period must be read.
-    /// </summary>
-    private static readonly TimeSpan[] SearchWindows =
-        [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1), TimeSpan.FromHours(6), TimeSpan.FromDays(2)];
+
+    /// <summary>CloudWatch refuses to return the newest lines first for a period that begins earlier.</summary>
+    private static readonly DateTimeOffset EarliestStart = new(2024, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>Returns the last log lines of one task, oldest first.</summary>
     internal async Task<IReadOnlyList<string>> TailAsync(string stream, CancellationToken cancellation)
@@ -49,47 +46,28 @@ internal sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock 
 
     /// <param name="slot">Null for all slots.</param>
     /// <param name="lines">The maximum number of lines to return.</param>
-    /// <param name="period">How far to look back. Null for one hour.</param>
+    /// <returns>The newest lines, oldest first, and whether they are all lines of the period.</returns>
     /// <exception cref="StageException">The log group cannot be read.</exception>
-    public async Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation, TimeSpan? period = null)
+    public async Task<(List<LogLine> Lines, bool AreAll)> LastAsync(
+        string? slot, int lines, TimeSpan period, CancellationToken cancellation)
     {
-        IReadOnlyList<LogLine> found = [];
-        var longest = period ?? TimeSpan.FromHours(1);
-        foreach (var window in SearchWindows.Where(shorter => shorter < longest).Append(longest))
-        {
-            found = await LastInWindowAsync(window, slot, lines, cancellation);
-            if (found.Count >= lines) break;
-        }
-
-        return found;
-    }
-
-    private async Task<IReadOnlyList<LogLine>> LastInWindowAsync(TimeSpan window, string? slot, int lines, CancellationToken cancellation)
-    {
-        var found = new Queue<LogLine>();
+        var found = new List<FilteredLogEvent>();
         var request = new FilterLogEventsRequest
         {
             LogGroupName = group,
             LogStreamNamePrefix = slot is null ? null : $"{slot}/",
-            StartTime = (clock.Now - window).ToUnixTimeMilliseconds(),
+            StartTime = Math.Max((clock.Now - period).ToUnixTimeMilliseconds(), EarliestStart.ToUnixTimeMilliseconds()),
+            StartFromHead = false,
         };
         try
         {
             // An empty page with a token is not the end: CloudWatch searches the group piece by piece.
-            for (var page = 0; page < MaxSearchPages; page++)
+            for (var page = 0; page < MaxSearchPages && found.Count <= lines; page++)
             {
                 var response = await logs.FilterLogEventsAsync(request, cancellation);
-                foreach (var each in response.Events ?? [])
-                {
-                    found.Enqueue(
-                        new LogLine(
-                            DateTimeOffset.FromUnixTimeMilliseconds(each.Timestamp ?? 0),
-                            each.LogStreamName ?? "",
-                            (each.Message ?? "").TrimEnd()));
-                    if (found.Count > lines) found.Dequeue();
-                }
-                if (string.IsNullOrEmpty(response.NextToken)) return [.. found];
+                found.AddRange(response.Events ?? []);
                 request.NextToken = response.NextToken;
+                if (string.IsNullOrEmpty(response.NextToken)) break;
             }
         }
         catch (AmazonCloudWatchLogsException refused)
@@ -99,9 +77,11 @@ internal sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock 
                 $"check that you have the permission logs:FilterLogEvents; if the group does not exist, create it: {Advice.ProvisionInfra}",
                 refused);
         }
-        throw new StageException(
-            $"Quorum could not read the newest lines of the log group {group}. CloudWatch returns the oldest lines first, "
-                + $"and the last {Words.RoundedDuration(window)} of logs exceed Quorum's limit of {MaxSearchPages} result pages.",
-            slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read the logs in the CloudWatch console");
+
+        var newest =
+            from each in found.Take(lines).Reverse()
+            let time = DateTimeOffset.FromUnixTimeMilliseconds(each.Timestamp ?? 0)
+            select new LogLine(time, each.LogStreamName ?? "", (each.Message ?? "").TrimEnd());
+        return ([.. newest], found.Count <= lines && string.IsNullOrEmpty(request.NextToken));
     }
 }

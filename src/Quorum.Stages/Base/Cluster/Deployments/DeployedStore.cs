@@ -24,10 +24,13 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     /// <summary>The ARN of the run's credentials. Null on the embedded AWS, where everybody has the same ones.</summary>
     public string? CallerArn { get; set; }
 
-    // All callers are in the cluster's account, so the end of the ARN is enough, such as assumed-role/Admin/ann.
-    private string Actor => RunEnvironment.Get("GITHUB_RUN_ID") is [_, ..] run
+    /// <summary>
+    /// The run's author. All callers are in the cluster's account, so the end of the ARN is enough. The local user comes first, because the
+    /// SDK invents the session's name for a profile with a role_arn.
+    /// </summary>
+    public string Actor => RunEnvironment.Get("GITHUB_RUN_ID") is [_, ..] run
         ? $"{RunEnvironment.Get("GITHUB_ACTOR")} in GitHub run {run}"
-        : CallerArn?.Split(':')[^1] ?? Environment.UserName;
+        : Environment.UserName + (CallerArn is null ? "" : $" as {CallerArn.Split(':')[^1]}");
 
     /// <exception cref="StageException">SSM cannot be read.</exception>
     public async Task<Deployed> ReadAsync(CancellationToken cancellation) => (await ReadStoredAsync(cancellation)).Record.Deployed;

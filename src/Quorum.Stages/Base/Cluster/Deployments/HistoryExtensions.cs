@@ -12,6 +12,8 @@ internal static class HistoryExtensions
         public DeployedStore Deployed =>
             context.GetOrCreate(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
 
+        public RunLog Runs => context.GetOrCreate(() => new RunLog(context));
+
         public PartJournal Journal => new(context.Deployed, context.Settings);
 
         /// <summary>Reads the deployed state for a read-only command. Returns an empty record if the state cannot be read.</summary>

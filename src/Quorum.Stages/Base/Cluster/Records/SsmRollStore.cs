@@ -89,7 +89,7 @@ internal sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string pa
         string[] records =
         [
             RecordName.Bootstrapped, RecordName.Roll, RecordName.LastDrain, RecordName.DeployedCommit, RecordName.Deployed,
-            RecordName.Indices,
+            RecordName.Indices, RecordName.Runs,
         ];
         foreach (var record in records) await _records.DeleteAsync(record, cancellation);
 

@@ -9,6 +9,8 @@ internal sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<B
     /// <summary>The names of Nuke's built-in parameters that select which files are read and which targets run.</summary>
     public const string Target = "Target", Skip = "Skip", Profile = "Profile", Root = "Root", Help = "Help";
 
+    public const string NotATarget = "not a target of this build";
+
     /// <summary>A shorter name, such as the X of <c>-X</c>, is within two typos of unrelated names.</summary>
     private const int ShortestMisspeltName = 3;
 
@@ -26,7 +28,7 @@ internal sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<B
         TypedText.Nearest(word, Parameters.Select(parameter => parameter.Name));
 
     /// <summary>Returns the error message for an unknown target name.</summary>
-    internal string UnknownTargetMessage(string word, string? hint = null) => $"not a target of this build; {hint ?? TargetHint(word)}";
+    internal string UnknownTargetMessage(string word, string? hint = null) => $"{NotATarget}; {hint ?? TargetHint(word)}";
 
     /// <summary>Returns the advice for an unknown option, whose name is given without dashes.</summary>
     internal string OptionHint(string name)
@@ -77,6 +79,9 @@ internal sealed record BuildParameter(string Name, ParameterKind Kind)
     public string? Follows { get; init; }
 
     public bool OfEngine { get; init; }
+
+    /// <summary>Whether only the team's own code declares the parameter, and neither Quorum nor Nuke does.</summary>
+    public bool IsOfTheTeam { get; init; }
 
     /// <summary>Whether only some of Quorum's targets read the parameter. Its description then begins with their names.</summary>
     public bool IsOfSomeTargets { get; init; }

@@ -62,11 +62,7 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     public StageException NotFinishedError() =>
         new($"Nothing was changed, because {this} is not finished. It was {Origin}.", $"{FinishAdvice}, then {Advice.Rerun}");
 
-    public override string ToString()
-    {
-        var words = (Options ?? []).SelectMany(option => new[] { option.Name, option.Value }).OfType<string>();
-        return string.Join(' ', words.Prepend(Command));
-    }
+    public override string ToString() => WorkOption.LineOf(Command, Options ?? []);
 }
 
 /// <param name="Name">The option as the user types it, e.g. <c>--slot-to-wipe</c>.</param>
@@ -75,4 +71,7 @@ internal sealed record WorkOption(string Name, string? Value = null)
 {
     public static IReadOnlyList<WorkOption> Of(Advice command) =>
         [.. command.Options.Select(option => new WorkOption(option.Name, option.Value))];
+
+    public static string LineOf(string target, IEnumerable<WorkOption> options) =>
+        string.Join(' ', options.SelectMany(option => new[] { option.Name, option.Value }).OfType<string>().Prepend(target));
 }
