@@ -11,6 +11,7 @@ internal static class AllBenchmarks
         ["roll"] = Rolls.RunAsync,
         ["restart-loops"] = RestartLoops.RunAsync,
         ["move"] = Moves.RunAsync,
+        ["rebuild"] = Rebuilds.RunAsync,
         ["access"] = AccessMethods.RunAsync,
         ["tests"] = Suite.RunAsync,
         ["push"] = Pushes.RunAsync,

@@ -14,6 +14,8 @@ internal static class UsersTable
         new("a client's longest wait during that roll", "roll", "longest wait of a client"),
         new("a migration's write pause, with 1,000,000 documents", "move", "1,000,000 documents"),
         new("the same with 300 indices, of which one has changed", "move", "300 indices"),
+        new("an index's write pause during a rebuild, with 10,000 documents", "rebuild", "10,000 documents"),
+        new("the same with 1,000,000 documents", "rebuild", "1,000,000 documents"),
         new("a first `Deploy` in a fresh clone, with the compile", "first-cluster", "a fresh clone"),
         new("a `Deploy` that changes nothing", "deploy", "unchanged `Deploy`"),
         new("a roll through the tunnel, relative to direct access", "access", "roll time relative"),

@@ -8,8 +8,8 @@ namespace Quorum.Workshop;
 public interface IBench : IStage
 {
     [Parameter(
-        "Bench: what to measure, names joined by +: first-cluster, deploy, targets, roll, restart-loops, move, access, tests, push, "
-        + "rehearsal, context, many-slots, large-cluster, busy-cluster, warm-start, embedded-aws; all when not given")]
+        "Bench: what to measure, names joined by +: first-cluster, deploy, targets, roll, restart-loops, move, rebuild, access, tests, "
+        + "push, rehearsal, context, many-slots, large-cluster, busy-cluster, warm-start, embedded-aws; all when not given")]
     [ReadAs(ParameterKind.Names)]
     string? BenchPoints => TryGetValue(() => BenchPoints);
 
