@@ -56,7 +56,7 @@ internal sealed partial class Rest
         TimeSpan? expire = retention?["expire_after"] is { } age ? RestCall.Time("expire_after", $"{age}") : null;
         return UpdateAsync(call, state =>
         {
-            SlmSchedule.Check(call, state, schedule);
+            SlmSchedule.Check(call, state, schedule, world.UtcNow);
             if (!state.Repositories.ContainsKey(repository)) throw RestError.Argument($"no such repository [{repository}]");
             var old = state.SlmPolicies.GetValueOrDefault(call["id"]!);
             return model.PutSlmPolicy(call.Node, new SlmPolicy(

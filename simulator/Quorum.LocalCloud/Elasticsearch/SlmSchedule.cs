@@ -98,15 +98,20 @@ internal sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles
     }
 
     /// <exception cref="RestError">As the real server refuses it.</exception>
-    internal static void Check(RestCall call, ClusterState state, string schedule)
+    internal static void Check(RestCall call, ClusterState state, string schedule, DateTimeOffset now)
     {
         const string setting = "slm.minimum_interval";
         var least = state.Setting(setting) ?? call.Node.Start.Settings.GetValueOrDefault(setting) ?? "15m";
         var cron = new Cron(schedule);
         if (cron.Problem is { } problem) throw RestError.Invalid($"invalid schedule: [{schedule}] {problem}");
-        if (cron.ShortestInterval < TimeValue.Parse(least) || cron.ShortestInterval == TimeSpan.Zero)
+        if (cron.Interval is not null && new Version(call.Node.Version.Major, call.Node.Version.Minor) < Cron.FirstVersionWithIntervals)
+            throw RestError.Invalid($"invalid schedule: [{schedule}] is not a cron expression");
+
+        // Elasticsearch looks only at the next two runs, so it accepts a schedule with uneven gaps at some times of the day.
+        var gap = cron.Next(now) is { } next ? cron.Next(next) - next : null;
+        if (gap < TimeValue.Parse(least) || gap == TimeSpan.Zero)
             throw RestError.Argument($"invalid schedule [{schedule}]: schedule would be too frequent, executing more than every [{least}]");
-        if (cron.ShortestInterval is null) call.StoresOnly($"the schedule {schedule}");
+        if (gap is null) call.StoresOnly($"the schedule {schedule}");
     }
 
     /// <summary>Date math of the name resolved (<c>{now/d}</c>), and what makes it unique, as SLM does.</summary>

@@ -101,7 +101,7 @@ internal sealed class NodeGroupReader
             nameof(NodeGroup.Roles) => Roles(path, json),
             nameof(NodeGroup.Attributes) when json.ValueKind == JsonValueKind.Object => Attributes(path, json),
             nameof(NodeGroup.Attributes) => AddProblem(assignment, """expected an object, e.g. { "storage": "fast" }"""),
-            nameof(NodeGroup.InstanceType) => InstanceType(assignment, text),
+            nameof(NodeGroup.InstanceType) => InstanceType(assignment, text.ToLowerInvariant()),
             nameof(NodeGroup.LoadBalancer) => Flag(assignment, text),
             nameof(NodeGroup.Heap) => HeapMiB(assignment, text),
             _ => Number(assignment, text, key.GetCustomAttribute<RangeAttribute>()!),
@@ -138,7 +138,7 @@ internal sealed class NodeGroupReader
     private string[] Roles(string path, JsonElement json)
     {
         var text = json.ValueKind == JsonValueKind.Array ? string.Join(' ', json.EnumerateArray()) : $"{json}";
-        var roles = Regex.Split(text, @"[\s,+]").Where(role => role.Length > 0).ToList();
+        var roles = Regex.Split(text.ToLowerInvariant(), @"[\s,+;]").Where(role => role.Length > 0).ToList();
         if (roles is [] or [SlotSpec.CoordinatingOnly]) return [SlotSpec.CoordinatingOnly];
 
         foreach (var unknown in roles.Except(NodeRole.All))

@@ -25,7 +25,7 @@ public sealed class RepositoryFileTests : IDisposable
     [InlineData("{}", "it has no \"images\"")]
     [InlineData("""{ "images": { "es:1": null } }""", "es:1 needs a digest (sha256:")]
     [InlineData("{ \"images\": {},\n\"images\": {} }", "line 2 has")]
-    [InlineData("{\n<<<<<<< HEAD", "line 2 has")]
+    [InlineData("{\n<<<<<<< HEAD", "line 2: not valid JSON: this is git's conflict marker")]
     public void BaseLock_Damaged_ReportsTheProblem(string text, string expectedText)
     {
         _root.Write("images/elasticsearch/base.lock.json", text);

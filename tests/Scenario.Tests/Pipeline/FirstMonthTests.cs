@@ -13,7 +13,6 @@ public sealed class FirstMonthTests : LabScenario
     private const string Keystore = "Keystore --keystore-setting s3.client.other.secret_key", Secret = "not-for-any-log";
 
     [Theory]
-    [InlineData(Images + StagingFile, "http.compression: true", "no profile uses this file")]
     [InlineData(Images + "plugins.txt", "analysis-ico", "would not build → did you mean analysis-icu?")]
     [InlineData(".nuke/parameters.local.json", "{}", "is ignored unless you pass --profile local")]
     public async Task File_ThatARepositoryMayHold_PassesWithAWarning(string file, string text, string expectedText)

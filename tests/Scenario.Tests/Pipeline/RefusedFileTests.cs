@@ -20,6 +20,7 @@ public sealed class RefusedFileTests : LabScenario
         ["cluster/ingest/zip.yml"] = ("processors: [set: {field: zip, value: 01234}]", "loses its leading zeros"),
         [WordList] = (Conflict, "conflict marker"),
         [$"{Image}/config/hunspell/en/en.dic"] = (Conflict, "conflict marker"),
+        [$"{Image}/elasticsearch.prod.yml"] = ("http.compression: true", "no profile uses this file"),
         [$"{Image}/config/elasticsearch.prod.yml"] = ("http.compression: true", "Elasticsearch does not read this file"),
         [$"{Image}/elasticsearch.yml"] = ("http.compression: true", "no COPY step includes"),
     };

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Running;
@@ -15,7 +16,7 @@ internal static class ResultFile
         if (path is null) return null;
         try
         {
-            var result = JsonSerializer.Deserialize(File.ReadAllText(Path.Combine(root, path)), type);
+            var result = JsonSerializer.Deserialize(TextFile.ReadAll(Path.Combine(root, path)), type);
             if (result is null || !isComplete(result)) throw new JsonException();
 
             return result;

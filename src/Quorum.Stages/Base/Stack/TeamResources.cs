@@ -1,3 +1,4 @@
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 using Quorum.Infra;
 
@@ -21,5 +22,5 @@ internal static class TeamResources
     }
 
     private static bool DefinesResources(string file) =>
-        File.ReadLines(file).Any(line => line.Split("//")[0].Contains(nameof(IOwnResources), StringComparison.Ordinal));
+        TextFile.ReadAll(file).Split('\n').Any(line => line.Split("//")[0].Contains(nameof(IOwnResources), StringComparison.Ordinal));
 }

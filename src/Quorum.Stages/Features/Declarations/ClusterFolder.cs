@@ -91,10 +91,11 @@ internal static class ClusterFolder
             return root.Select(user => users.Read(root, user.Key)).OfType<Definition>();
         }
 
-        var body = PastedBody.Read(kind, root, file);
+        var id = new Id(kind, listedFile.Name);
+        var body = PastedBody.Read(id, root, file);
         if (body is null) return [];
 
-        var definition = new DefinitionReview(file, versionNumber).Read(new(kind, listedFile.Name), body);
+        var definition = new DefinitionReview(file, versionNumber).Read(id, body);
         return definition is null ? [] : [definition with { Profile = listedFile.Profile }];
     }
 

@@ -35,7 +35,8 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
     public Definition? Read(Id id, JsonNode? body)
     {
         CheckName(id, body);
-        if (id.Kind == Kind.Role && body is JsonObject role) RoleReview.Normalize(role);
+        if (id.Kind == Kind.Template) file.ReadLinesAsItems(body, "index_patterns", "composed_of");
+        if (id.Kind == Kind.Role && body is JsonObject role) new RoleReview(file, _fields).Normalize(role);
         if (!_fields.Check(body, $"{id}", FieldSpecByKind[id.Kind])) return null;
 
         var definition = new Definition(id, body!, file.LocationOf(body!)) { Version = version };
@@ -75,7 +76,7 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
     private void CheckPatterns(Definition definition)
     {
         var patterns = definition.Body["index_patterns"];
-        file.RefuseEach(patterns, IndexPattern.PastedProblem);
+        file.RefuseEach(patterns, IndexPattern.ProblemWith);
         if (!definition.Matches("quorum-")) return;
 
         file.Refuse(patterns, "the pattern also matches the indices quorum-*, which Quorum uses to verify a roll", "narrow the pattern");

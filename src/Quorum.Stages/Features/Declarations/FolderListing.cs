@@ -21,11 +21,9 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     private static readonly string[] Extensions = [".json", ".jsonc", ".yml", ".yaml"];
 
-    private static readonly string[] NoteFilePatterns =
-    [
-        "*.md", "*.markdown", "*.rst", "*.adoc",
-        "README*", "LICENSE*", "NOTICE*", "NOTES*", "TODO*", "CHANGELOG*", "CODEOWNERS",
-    ];
+    private static readonly string[] NoteExtensions = [".md", ".markdown", ".rst", ".adoc"];
+
+    private static readonly string[] NoteWords = ["README", "LICENSE", "LICENCE", "NOTICE", "NOTES", "TODO", "CHANGELOG", "CODEOWNERS"];
 
     private static readonly string[] ToolFilePatterns =
     [
@@ -74,6 +72,14 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     private static bool IsOneOf(string[] patterns, string path) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(path)));
 
+    // Only a word in capitals may have an ending, because licenses.txt and notes.mustache are good names for definitions.
+    private static bool HasNameOfNote(string path)
+    {
+        var name = Path.GetFileNameWithoutExtension(path);
+        var isBareWord = NoteWords.Contains(name, StringComparer.OrdinalIgnoreCase) && !Kind.Script.IsPlainTextFile(path);
+        return isBareWord || HasExtension(NoteExtensions, path) || NoteWords.Any(word => name.StartsWith(word, StringComparison.Ordinal));
+    }
+
     private static bool HasExtension(string[] extensions, string path) =>
         extensions.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
 
@@ -105,7 +111,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     {
         var stem = Path.ChangeExtension(path, null);
         var isSource = HasExtension(Extensions, path);
-        var isNote = !isSource && IsOneOf(NoteFilePatterns, path) && !HasExtension(Extensions, stem);
+        var isNote = !isSource && HasNameOfNote(path) && !HasExtension(Extensions, stem);
         if (isNote) return null;
 
         var isBackup = HasExtension(BackupExtensions, path) && File.Exists(Path.Combine(folder, stem));

@@ -34,6 +34,11 @@ internal static class JsonTree
         _ => [$"{node}"],
     };
 
+    /// <returns>The lines that are not blank, or null if the value has no line break.</returns>
+    public static string[]? LinesOf(JsonValue value) => $"{value}".Contains('\n')
+        ? $"{value}".Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        : null;
+
     /// <summary>Returns a hash that ignores the order of fields, because the order differs between nodes.</summary>
     public static string Hash(JsonNode node)
     {

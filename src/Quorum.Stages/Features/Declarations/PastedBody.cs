@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Indices;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations;
@@ -8,15 +9,24 @@ namespace Quorum.Features.Declarations;
 /// </summary>
 internal static class PastedBody
 {
+    private const string MoveIndexRemedy = "move the file to cluster/indices/";
+
     private static readonly string[] LegacyTemplateFields = ["order", "settings", "mappings", "aliases"];
     private static readonly string[] OpenSearchRoleFields = ["cluster_permissions", "index_permissions"];
     private static readonly string[] RoleArrayFields = ["cluster", "indices", "applications", "run_as", .. OpenSearchRoleFields];
 
     /// <returns>Null when the file is refused.</returns>
-    public static JsonObject? Read(Kind kind, JsonObject root, SourceFile file)
+    public static JsonObject? Read(Id id, JsonObject root, SourceFile file)
     {
+        var kind = id.Kind;
+        if (kind != Kind.Index && file.Request is (var requestLine, [not '_', ..]))
+        {
+            file.RefuseLine(requestLine, "this request is for an index", MoveIndexRemedy);
+            return null;
+        }
+
         var entries = Entries(kind, root);
-        if (entries is not [JsonObject entry])
+        if (entries is not [(var pastedName, JsonObject entry)])
         {
             var format = kind == Kind.Role ? "a roles.yml or a GET response" : "a GET response";
             file.Refuse(
@@ -36,7 +46,7 @@ internal static class PastedBody
             body.Remove("in_use_by");
         }
 
-        if (kind == Kind.Script && body.Remove("found")) body.Remove("_id");
+        if (kind == Kind.Script && body.Remove("found") && body.Remove("_id", out var scriptId)) pastedName = $"{scriptId}";
 
         foreach (var generatedField in Kind.ServerGeneratedFields) body.Remove(generatedField);
         if (kind == Kind.Role && RoleFormatProblem(body) is { } problem)
@@ -45,14 +55,29 @@ internal static class PastedBody
             return null;
         }
 
-        return RefuseLegacy(kind, body, file) ? null : body;
+        if (RefuseLegacy(kind, body, file)) return null;
+
+        if (file.Request is var (line, path) && NameProblem(id, NameIn(path, kind)) is { } inRequest)
+            file.RefuseLine(line, inRequest.What, inRequest.Remedy);
+        else if (NameProblem(id, pastedName) is { } inResponse)
+            file.Refuse(entry, inResponse.What, inResponse.Remedy);
+        return body;
     }
 
-    /// <returns>True if the body is a legacy template, for <c>PUT _template</c>.</returns>
+    /// <returns>True if the body is not an index template, but one for <c>PUT _template</c> or the definition of an index.</returns>
     public static bool RefuseLegacy(Kind kind, JsonObject body, SourceFile file)
     {
         if (kind != Kind.Template || body.ContainsKey("template")) return false;
         if (!LegacyTemplateFields.Any(body.ContainsKey)) return false;
+
+        if (!body.ContainsKey("index_patterns") && !body.ContainsKey("order"))
+        {
+            file.Refuse(
+                body,
+                "this is the definition of an index, because it has no index_patterns",
+                $"{MoveIndexRemedy}; for a template, add index_patterns, and move the other fields below \"template\"");
+            return true;
+        }
 
         file.Refuse(
             body,
@@ -60,6 +85,26 @@ internal static class PastedBody
             "rename order to priority, and move settings, mappings and aliases below \"template\"; "
             + "note that index templates, unlike legacy templates, are not merged when several match an index");
         return true;
+    }
+
+    /// <returns>Null if the path names no single definition of this kind.</returns>
+    private static string? NameIn(string path, Kind kind)
+    {
+        var isOfThisKind = $"/{path}".StartsWith($"{kind.Api}/", StringComparison.Ordinal);
+        return isOfThisKind && !path.AsSpan().ContainsAny('*', ',') ? path[kind.Api.Length..].Split('/')[0] : null;
+    }
+
+    private static Problem? NameProblem(Id id, string? pasted)
+    {
+        if (string.IsNullOrEmpty(pasted) || pasted == id.Name) return null;
+        if (id.Kind == Kind.Index && IndexRecord.IsVersionOf(id.Name, pasted)) return null;
+
+        // Kibana's own format has the role below this key.
+        if (id.Kind == Kind.Role && pasted == "elasticsearch") return null;
+
+        return new(
+            $"the pasted {id.Kind.Noun} is named {pasted}, but it would get the name {id.Name} from its file",
+            $"name the file after {pasted}, or write {id.Name} in its place");
     }
 
     private static Problem? RoleFormatProblem(JsonObject role)
@@ -75,13 +120,13 @@ internal static class PastedBody
             "rewrite it in Elasticsearch's format, with Elasticsearch's privileges under \"cluster\" and \"indices\"");
     }
 
-    private static List<JsonNode?> Entries(Kind kind, JsonObject root)
+    private static List<(string? Name, JsonNode? Value)> Entries(Kind kind, JsonObject root)
     {
         if (root.Count == 1 && root[$"{kind.WrapperField}s"] is JsonArray list && list.All(item => item is JsonObject))
-            return [.. list];
+            return [.. list.Select(item => (item!["name"]?.ToString(), (JsonNode?)item))];
 
         var isKeyedByName = root.Count > 0 && root.All(pair => IsNamedDefinition(kind, pair.Key, pair.Value));
-        return isKeyedByName ? [.. root.Select(pair => pair.Value)] : [root];
+        return isKeyedByName ? [.. root.Select(pair => ((string?)pair.Key, pair.Value))] : [(null, root)];
     }
 
     /// <summary>
@@ -95,7 +140,8 @@ internal static class PastedBody
             return name is not ("metadata" or "global") && RoleArrayFields.Any(list => map[list] is JsonArray);
         if (kind == Kind.Pipeline) return map["processors"] is JsonArray;
         if (kind == Kind.Index) return name is not ("settings" or "mappings") && (map["mappings"] ?? map["settings"]) is JsonObject;
-        if (kind == Kind.Template) return map["index_patterns"] is JsonArray;
+        if (kind == Kind.Template)
+            return map["index_patterns"] is JsonArray || (name is not ("template" or "_meta") && map["mappings"] is JsonObject);
         return map["policy"] is JsonObject;
     }
 }

@@ -26,8 +26,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
     [
         ("transient.*", new("would be lost in a restart of the cluster", "move it to persistent")),
         ($"{AllocationSetting}.enable {AllocationSetting}.exclude.* {AllocationSetting}.include.* {AllocationSetting}.require.* "
-            + $"{AllocationSetting}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
-            + $"{AppliedRecord.Prefix}*",
+            + $"{AllocationSetting}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration",
             new("is managed by Quorum during rolls", "delete it")),
         ("cluster.blocks.*", new("is for emergencies only, and cannot be declared", "delete it")),
         ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
@@ -46,11 +45,16 @@ internal sealed class SettingReview(SourceFile file, Version version)
 
     public IEnumerable<Definition> Read(JsonObject body)
     {
-        foreach (var (path, value) in JsonTree.Leaves(body).Take(ClusterFolder.MaxDefinitions + 1))
-        {
-            if (value is JsonObject) continue;
+        // A pasted response to GET _cluster/settings also has Quorum's records.
+        var settings =
+            from leaf in JsonTree.Leaves(body)
+            let name = leaf.Path.StartsWith(PersistentPrefix, StringComparison.Ordinal) ? leaf.Path[PersistentPrefix.Length..] : leaf.Path
+            where leaf.Value is not JsonObject && !name.StartsWith(AppliedRecord.Prefix, StringComparison.Ordinal)
+            select (leaf.Path, name, leaf.Value is JsonValue single ? AsMeant(name, single) : leaf.Value);
 
-            var name = path.StartsWith(PersistentPrefix, StringComparison.Ordinal) ? path[PersistentPrefix.Length..] : path;
+        foreach (var (path, name, value) in settings.Take(ClusterFolder.MaxDefinitions + 1))
+        {
+            if (name == "action.auto_create_index") CheckSeparators(value);
             if ($"{value}".Contains('*')) file.RefuseEach(value, IndexPattern.PastedProblem);
 
             var problem = CheckForbidden(name, value) ?? CheckForVersion(name, value!);
@@ -67,6 +71,27 @@ internal sealed class SettingReview(SourceFile file, Version version)
 
         var file = new SourceFile(new("", ""), new());
         return new SettingReview(file, version).Read(new() { [name] = value }).Any() && !file.IsRefused;
+    }
+
+    /// <summary>Reads a block of lines as a list, and a word such as yes as <c>elasticsearch.yml</c> does.</summary>
+    private JsonNode AsMeant(string name, JsonValue value)
+    {
+        var isFreeText = name.StartsWith("cluster.metadata.", StringComparison.Ordinal);
+        if (!isFreeText && JsonTree.LinesOf(value) is { } lines) return file.InPlaceOf(value, string.Join(',', lines));
+        if (!file.IsUnquoted(value) || !bool.TryParse(NodeSettingValues.OfUnquoted($"{value}"), out var flag)) return value;
+
+        // The log level off is no Boolean.
+        var takesOnlyTheWord = _dynamicSettings.Find(name) is { } format
+            && format.ExpectedIfInvalid($"{value}") is null
+            && format.ExpectedIfInvalid("false") is not null;
+        return takesOnlyTheWord ? value : file.InPlaceOf(value, flag);
+    }
+
+    // A plus sign in front of a pattern allows it.
+    private void CheckSeparators(JsonNode? patterns)
+    {
+        var items = JsonTree.Texts(patterns).SelectMany(text => text.Split(',')).Select(item => item.TrimStart(' ', '+'));
+        file.RefuseEach(patterns, item => IndexPattern.SeparatorProblem(item, "separate the patterns with commas"), items);
     }
 
     private static bool IsOneOf(string patterns, string name) =>

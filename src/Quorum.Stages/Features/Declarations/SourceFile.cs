@@ -20,9 +20,30 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
     /// <summary>A placeholder that carries the line of each empty value. A list's first empty item has an empty name.</summary>
     private readonly Dictionary<(JsonNode Parent, string Name), JsonNode> _emptyValues = [];
 
+    private readonly HashSet<JsonNode> _unquotedValues = [];
+
     private long? _lineWithPastedSpace;
 
     public bool IsRefused { get; private set; }
+
+    /// <inheritdoc cref="JsonText.Request"/>
+    public (int Line, string Path)? Request { get; private set; }
+
+    /// <summary>Returns whether the value is YAML text without quotes.</summary>
+    public bool IsUnquoted(JsonNode value) => _unquotedValues.Contains(value);
+
+    /// <summary>Gives a value that replaces another the other's line.</summary>
+    public JsonNode InPlaceOf(JsonNode original, JsonNode replacement) => RecordLine(LineOf(original)!.Value, replacement)!;
+
+    /// <summary>Turns each of these fields into a list if it is a block of lines, which Elasticsearch would read as one item.</summary>
+    public void ReadLinesAsItems(JsonNode? parent, params string[] fields)
+    {
+        foreach (var field in fields)
+        {
+            if (parent is JsonObject map && map[field] is JsonValue block && JsonTree.LinesOf(block) is { } lines)
+                map[field] = InPlaceOf(block, new JsonArray([.. lines.Select(line => (JsonNode)line)]));
+        }
+    }
 
     public string LocationOf(JsonNode node) => findings.Place(file.Path, LineOf(node));
 
@@ -56,7 +77,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
     public JsonObject? Read()
     {
         var isYaml = Path.GetExtension(file.Path).ToLowerInvariant() is ".yml" or ".yaml";
-        var root = isYaml && !JsonText.IsPasted(file.Text) ? ReadYaml() : ReadJson();
+        var root = !isYaml || JsonText.IsPasted(file.Text) || JsonText.IsConsoleObject(file.Text) ? ReadJson() : ReadYaml();
         if (!IsRefused && root is not JsonObject)
             Refuse(root, "the file does not contain an object", "write the body of the Elasticsearch PUT request");
 
@@ -82,7 +103,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
             return null;
         }
 
-        new PlainTextReview(file.Path, file.Lines, findings).CheckConflicts();
+        new PlainTextReview(file.Path, file.Lines, findings).CheckMarkers();
         if (kind == Kind.Script) return new() { ["script"] = new JsonObject { ["lang"] = "mustache", ["source"] = file.Text } };
 
         var rules = from line in file.Lines
@@ -103,7 +124,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
         return _lines.TryGetValue(node, out var line) ? line : LineOf(node.Parent) ?? 1;
     }
 
-    private void RefuseLine(long? line, string problem, Remedy remedy)
+    public void RefuseLine(long? line, string problem, Remedy remedy)
     {
         // A pasted space changes the file's structure, so the other errors would only be its symptoms, often on other lines.
         if (_lineWithPastedSpace is null) findings.Refuse(file.Path, (int?)line, problem, $"{remedy}");
@@ -115,6 +136,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
     private JsonNode? ReadJson()
     {
         var json = new JsonText(file.Text);
+        Request = json.Request;
         if (json.Problem is null) return ReadJsonValue(json, json.Root);
 
         var (line, why) = json.Problem.Value;
@@ -173,6 +195,7 @@ internal sealed partial class SourceFile(TextFile file, Findings findings)
         switch (start)
         {
             case Scalar scalar when YamlScalar.TryRead(scalar, out var value):
+                if (scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true } && value is not null) _unquotedValues.Add(value);
                 if (YamlScalar.HasLeadingZero(scalar)) RefuseLeadingZeros(line);
                 if (scalar is { Style: ScalarStyle.Plain, Value: ['“' or '„' or '‘' or '«', _, .., '”' or '“' or '’' or '‘' or '»'] })
                     RefuseLine(line, "YAML reads curly quotes as part of the value", "write straight quotes");

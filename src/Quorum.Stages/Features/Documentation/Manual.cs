@@ -1,5 +1,6 @@
 using System.Reflection;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Documentation;
@@ -76,7 +77,7 @@ internal sealed class Manual(IEnumerable<ManualPage> pages)
         if (isQuorumRepository)
         {
             var files = Directory.EnumerateFiles(folder, "*.md", SearchOption.AllDirectories);
-            var onDisk = files.Select(file => new ManualPage(Path.GetRelativePath(root, file), File.ReadAllText(file)));
+            var onDisk = files.Select(file => new ManualPage(Path.GetRelativePath(root, file), TextFile.ReadAll(file)));
             return new([.. onDisk, changelog]);
         }
 

@@ -28,8 +28,8 @@ internal static class FileItems
 
         // The plugin list is included even if .dockerignore excludes it.
         var pluginListPath = Path.Combine(settings.ImageFolder, PluginList.FileName);
-        var pluginList = new FileContent(File.Exists(pluginListPath) ? File.ReadAllBytes(pluginListPath) : []);
-        yield return FileItem(folder, PluginList.FileName, pluginList.AsUtf8());
+        var pluginList = File.Exists(pluginListPath) ? TextFile.ReadAll(pluginListPath) : "";
+        yield return FileItem(folder, PluginList.FileName, new(Encoding.UTF8.GetBytes(pluginList)));
 
         var copied = CopiedFiles.Select(ImageKind.Elasticsearch, context, IsCopied, ignored);
         foreach (var entry in ConfigFolder.WithLinkedFiles(copied).Entries.Where(entry => entry.Kind == ContextKind.File))
@@ -52,7 +52,7 @@ internal static class FileItems
         return
             from file in folder.Exists ? SourcesIn(folder) : []
             let path = Path.GetRelativePath(folder.FullName, file.FullName).Replace('\\', '/')
-            let text = File.ReadAllText(file.FullName).ReplaceLineEndings("\n")
+            let text = TextFile.ReadAll(file.FullName).ReplaceLineEndings("\n")
             select FileItem(Infra, path, new(Encoding.UTF8.GetBytes(text)));
     }
 

@@ -1,6 +1,7 @@
 using Quorum.Base.Clients.Git;
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Features.History;
@@ -74,7 +75,7 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
         string? ReadFile(string path)
         {
             var file = Path.Combine(root, Path.GetRelativePath(settings.Root, path));
-            return File.Exists(file) ? File.ReadAllText(file) : null;
+            return File.Exists(file) ? TextFile.ReadAll(file) : null;
         }
     }
 

@@ -63,6 +63,7 @@ internal sealed partial record ImageSource(
             PluginList.AddS3(plugins, dockerfile.Instructions.Select(each => each.Text));
 
         bool IsCopied(string path) => dockerfile.Copies(path) || zips.UsedFiles.Contains(path);
+        ProfilesSettings.RefuseIneffective(context, IsCopied, settings, findings);
         context = CopiedFiles.Select(kind, context, IsCopied, findings);
         context = ConfigFolder.WithLinkedFiles(context);
 

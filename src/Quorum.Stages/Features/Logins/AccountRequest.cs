@@ -109,7 +109,7 @@ internal sealed partial record AccountRequest(
         get
         {
             var command = AdviceTo(Action);
-            var indices = string.Join('+', Indices);
+            var indices = JoinedNames.Join(Indices);
             if (indices.Length > 0) command = command.With($"--{Kind}-indices".ToLowerInvariant(), indices);
             if (Permissions is { } permissions) command = command.With("--application-rights", ApplicationRole.ToText(permissions));
             return KeySetting is null ? command : command.With("--login-key", KeySetting);

@@ -207,6 +207,9 @@ internal sealed partial record KeystoreCommand(
         _ when TextFile.FirstGarbledLine(text) is { } line =>
             $"the file is binary, or line {line} is not UTF-8; SSM stores only text, so save it as UTF-8, in a form such as PEM or JSON",
         _ when string.IsNullOrWhiteSpace(text) => "the file is empty; check the command that wrote it",
+        _ when text.TrimEnd('\r', '\n') is var value && !value.Contains('\n') && TypedText.Trim(value) != value =>
+            "the value begins or ends with a space or an invisible character, which echo VALUE > FILE adds in the Command Prompt; "
+                + "delete it in an editor",
         _ => null,
     };
 

@@ -1,3 +1,4 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 
@@ -56,5 +57,5 @@ internal static class LostData
     }
 
     private static Advice RestoreAdvice(IEnumerable<string> indices) =>
-        Advice.To("RestoreData").With("--restore-indices", string.Join('+', indices));
+        Advice.To("RestoreData").With("--restore-indices", JoinedNames.Join(indices));
 }

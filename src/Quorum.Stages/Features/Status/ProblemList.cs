@@ -1,3 +1,4 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
 using Quorum.Features.Declarations.Indices;
@@ -137,7 +138,7 @@ internal static class ProblemList
         if (problem == "unassigned" || restore.ValueOf("--restore-features") is not null) return false;
         if (restore.ValueOf("--restore-prefix") is not null) return true;
 
-        var requested = restore.ValueOf("--restore-indices")?.Split('+');
+        var requested = JoinedNames.Split(restore.ValueOf("--restore-indices"));
         var damaged = symptoms.Unassigned.Where(index => index.IsLost).Select(index => index.Index).Concat(symptoms.UnfinishedRepairs);
         return requested is not null && !requested.Intersect(damaged).Any();
     }

@@ -50,7 +50,7 @@ internal sealed partial class CallerWorkflows
         var calledWorkflows = new HashSet<string>();
         foreach (var file in CallersIn(_repositoryRoot))
         {
-            var text = File.ReadAllText(file);
+            var text = TextFile.ReadAll(file);
             var calls = CallsForThisCluster(file, text);
             calledWorkflows.UnionWith(calls.Select(call => call.Workflow));
             if (calls.Count > 0 && DefaultBranch.Warning(_clusterRoot, file, text) is { } branchWarning) Warnings.Add(branchWarning);
@@ -72,7 +72,7 @@ internal sealed partial class CallerWorkflows
 
     /// <summary>Returns the commits and version tags at which this cluster's workflows call another release than the template's.</summary>
     public IEnumerable<string> OtherReleasesThan(TemplateLock template) => CallersIn(_repositoryRoot)
-        .SelectMany(file => CallsForThisCluster(file, File.ReadAllText(file)))
+        .SelectMany(file => CallsForThisCluster(file, TextFile.ReadAll(file)))
         .Where(call => IsOtherRelease(call, template))
         .Select(call => call.Commit)
         .Distinct();
@@ -116,7 +116,7 @@ internal sealed partial class CallerWorkflows
         if (!Directory.Exists(workflows)) return [];
 
         var files = Directory.GetFiles(workflows, "*.y*ml");
-        return files.Where(file => ReusableWorkflowReference().IsMatch(File.ReadAllText(file))).Order();
+        return files.Where(file => ReusableWorkflowReference().IsMatch(TextFile.ReadAll(file))).Order();
     }
 
     private List<Call> CallsForThisCluster(string file, string text)
@@ -144,7 +144,7 @@ internal sealed partial class CallerWorkflows
     /// A file that calls one of them is a duplicate, and is not moved.</param>
     private FileEdit? MoveToRepositoryRoot(string file, HashSet<string> calledWorkflows, TemplateLock? newTemplate)
     {
-        var text = File.ReadAllText(file).ReplaceLineEndings("\n");
+        var text = TextFile.ReadAll(file).ReplaceLineEndings("\n");
         var calls = Calls(file, text);
         var destination = Path.Combine(RootWorkflowsFolder, $"{ClusterPrefix}{Path.GetFileName(file)}");
         if (File.Exists(destination) || calls.Any(call => calledWorkflows.Contains(call.Workflow)))

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Updates;
@@ -49,7 +50,7 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
     {
         try
         {
-            var text = File.ReadAllText(file);
+            var text = TextFile.ReadAll(file);
             var templateLock = JsonSerializer.Deserialize<TemplateLock>(text, JsonFormats.Strict);
             return templateLock ?? throw new JsonException("It is empty.");
         }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Base.Input.Text;
 using Quorum.Features.Documentation;
 using Quorum.Foundation;
 
@@ -157,7 +158,7 @@ internal sealed partial class Update(string root, string? packagedFolder = null)
 
     private string PathOf(string path) => Path.GetFullPath(path, root);
 
-    private static string Read(string file) => File.ReadAllText(file).Replace("\r\n", "\n", StringComparison.Ordinal);
+    private static string Read(string file) => TextFile.ReadAll(file).Replace("\r\n", "\n", StringComparison.Ordinal);
 
     [GeneratedRegex("<QuorumVersion>.*</QuorumVersion>")]
     private static partial Regex VersionElement();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
@@ -49,7 +50,7 @@ internal sealed record MovePlan(
             if (Previous is null || OldCluster is not null || !Request.IsFinalRound) return [];
 
             var missing = SnapshotGap.Find(Request.NamesIn(Previous).Intersect(Previous.Indices), Indices, Target.Indices.Keys);
-            var command = Advice.Rerun.With("--move-indices", string.Join('+', missing)).With("--move-snapshot", Previous.Snapshot);
+            var command = Advice.Rerun.With("--move-indices", JoinedNames.Join(missing)).With("--move-snapshot", Previous.Snapshot);
             return missing is [] ? [] : [SnapshotGap.Warning(Snapshot, Previous, missing, command)];
         }
     }

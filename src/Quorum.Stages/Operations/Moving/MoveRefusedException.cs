@@ -1,3 +1,4 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
@@ -19,7 +20,7 @@ internal sealed class MoveRefusedException(string message, Remedy remedy) : Stag
         var remedy = Remedy.Join(remedies);
 
         var leftOut = plan.Request.Except.Union(obstacles.Select(obstacle => obstacle.Index.ToLowerInvariant())).ToList();
-        var commandWithExcept = Advice.Rerun.With("--move-except", string.Join('+', leftOut));
+        var commandWithExcept = Advice.Rerun.With("--move-except", JoinedNames.Join(leftOut));
         if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or exclude the listed names from the move: {commandWithExcept}");
         return new(headline + string.Concat(reasons), remedy);
 

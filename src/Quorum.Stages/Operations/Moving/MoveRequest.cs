@@ -1,4 +1,5 @@
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -64,7 +65,7 @@ internal sealed record MoveRequest(
 
         string[] ParsePatterns(string parameter, string? optionValue)
         {
-            var patterns = optionValue?.Split('+') ?? [];
+            var patterns = JoinedNames.Split(optionValue) ?? [];
             foreach (var invalid in patterns.Where(pattern => !RestoreRequest.IsValidName(pattern)))
                 problems.Add(new(parameter, invalid, "expected lower-case names of indices, e.g. books+shop-*"));
             return patterns;

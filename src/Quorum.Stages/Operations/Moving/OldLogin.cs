@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using Quorum.Base.Clients.Access;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Operations.Moving;
@@ -40,7 +41,7 @@ internal static class OldLogin
     {
         try
         {
-            return DirectAccess.Create(caFile is null ? null : File.ReadAllText(caFile), credentials, Redaction.Shared);
+            return DirectAccess.Create(caFile is null ? null : TextFile.ReadAll(caFile), credentials, Redaction.Shared);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StageException)
         {

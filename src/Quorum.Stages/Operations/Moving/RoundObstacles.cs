@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
@@ -42,7 +43,7 @@ internal sealed class RoundObstacles(MovePlan plan)
     /// </summary>
     private Obstacle DataStreamObstacle(string name)
     {
-        var restore = Advice.To("RestoreData").With("--restore-from", plan.Request.From).With("--restore-indices", name);
+        var restore = Advice.To("RestoreData").With("--restore-from", plan.Request.From).With("--restore-indices", JoinedNames.Join(name));
         return new(
             name,
             "MoveIn cannot move a data stream",

@@ -314,7 +314,7 @@ internal sealed record RestoreDataCommand(
             + $"{UnfinishedMove.KeepAdvice(move.Indices)}");
     }
 
-    private static string? JoinNames(string[] names) => names.Length == 0 ? null : string.Join('+', names);
+    private static string? JoinNames(string[] names) => names.Length == 0 ? null : JoinedNames.Join(names);
 
     private static void CompareChecksums(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
     {

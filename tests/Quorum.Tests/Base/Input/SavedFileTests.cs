@@ -100,7 +100,7 @@ public sealed class SavedFileTests : IDisposable
 
     [Theory]
     [InlineData("config/model.bin", "FFFE61000D000A00", "FFFE61000D000A00")]
-    [InlineData("config/words.csv", "EFBBBF61EFBFBD00", "61EFBFBD00")]
+    [InlineData("config/words.dat", "EFBBBF61EFBFBD00", "61EFBFBD00")]
     [InlineData("config/words.aff", "EFBBBF61E9", "EFBBBF61E9")]
     [InlineData("config/log4j2.properties", "23E90D0A", "23E90A")]
     [InlineData("config/jvm.options.d/notes.txt", "FFFE6100", "FFFE6100")]

@@ -91,7 +91,7 @@ public sealed class ClusterFolderTests
     public void File_PastedFromTheDocumentation_MeansTheSameAsItsYaml()
     {
         const string pasted = """"
-            PUT _ingest/pipeline/my-pipeline
+            PUT _ingest/pipeline/a
             { "version": 1, // a remark
               "processors": [{ "script": { "source": """a
             "b";""" } }] }

@@ -104,14 +104,14 @@ public sealed class SourceFileTests
     }
 
     [Theory]
-    [InlineData("ilm", """{"x":{"version":1,"modified_date":1,"policy":BODY,"in_use_by":{}}}""", """{"phases":{}}""")]
+    [InlineData("ilm", """{"a":{"version":1,"modified_date":1,"policy":BODY,"in_use_by":{}}}""", """{"phases":{}}""")]
     [InlineData("ilm", """{"version":1,"modified_date":1,"policy":BODY,"in_use_by":{}}""", """{"phases":{}}""")]
-    [InlineData("ingest", """{"x":BODY}""", """{"processors":[]}""")]
-    [InlineData("roles", """{"x":BODY}""", """{"cluster":["monitor"]}""")]
+    [InlineData("ingest", """{"a":BODY}""", """{"processors":[]}""")]
+    [InlineData("roles", """{"a":BODY}""", """{"cluster":["monitor"]}""")]
     [InlineData("roles", "BODY", """{"metadata":{"cluster":["a"]}}""")]
-    [InlineData("slm", """{"x":{"policy":BODY,"stats":{}}}""", """{"name":"a","schedule":"0 0 1 * * ?","repository":"quorum"}""")]
-    [InlineData("index-templates", """{"index_templates":[{"name":"x","index_template":BODY}]}""", """{"index_patterns":["a"]}""")]
-    [InlineData("component-templates", """{"name":"x","component_template":BODY}""", """{"template":{}}""")]
+    [InlineData("slm", """{"a":{"policy":BODY,"stats":{}}}""", """{"name":"a","schedule":"0 0 1 * * ?","repository":"quorum"}""")]
+    [InlineData("index-templates", """{"index_templates":[{"name":"a","index_template":BODY}]}""", """{"index_patterns":["a"]}""")]
+    [InlineData("component-templates", """{"name":"a","component_template":BODY}""", """{"template":{}}""")]
     public void Response_OfAGet_MeansItsDefinition(string folder, string answer, string body)
     {
         var read = Assert.Single(ClusterFolderTests.Read(($"{folder}/a.json", answer.Replace("BODY", body))));

@@ -51,7 +51,7 @@ public sealed class JvmOptionsTests : IDisposable
     public void Option_ThatJavaDoesNotRecognize_IsRefusedUntilItHasTheAdvisedForm(string wrong, string right)
     {
         Assert.Matches("line 1: Java does not start with .* → .*-Xmx2g", _folder.Write(HeapFile, wrong).Refusal());
-        _folder.Write(HeapFile, right).Read();
+        _folder.Write("config/jvm.options", "-Xms2g\n-Xmx2g").Write(HeapFile, right).Read();
         Assert.Contains("Java does not start with", _folder.AppendSteps($"ENV ES_JAVA_OPTS={wrong}").Refusal());
     }
 
@@ -107,7 +107,6 @@ public sealed class JvmOptionsTests : IDisposable
         Assert.Empty(_folder.Write("config/jvm.options", "-Xms31g\n-Xmx31g").Write(HeapFile, "-Xms2048m\n-Xmx2G").Read().Warnings);
 
     [Theory]
-    [InlineData(HeapFile, "line 1: -Xmx2g is set without a matching")]
     [InlineData("config/jvm.options.d/heap", "does not read")]
     [InlineData("config/jvm.options.d/heap.options.txt", "does not read")]
     [InlineData("config/heap.options", "does not read")]

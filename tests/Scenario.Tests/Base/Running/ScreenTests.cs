@@ -41,13 +41,13 @@ public sealed class ScreenTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WithoutChanges_KeepsTheWarningsOfItsSections()
     {
-        Lab.Copy.Write("images/elasticsearch/elasticsearch.prod.yml", "indices.queries.cache.size: 12%\n");
+        Lab.Copy.Write("images/elasticsearch/words.txt", "couch\n");
         Lab.Set("InfraOptions", """tags={"team":"search"}""");
         await Lab.MustAsync("Deploy");
 
         var screen = await ScreenOfAsync("Plan");
 
-        Assert.Matches(@"(?s)would change nothing.*warning: .*elasticsearch\.prod\.yml", screen);
+        Assert.Matches(@"(?s)would change nothing.*warning: .*words\.txt", screen);
         Assert.Contains("./build.sh RefreshInstances", screen);
     }
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Quorum.Base.Running;
 using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Deploying;
@@ -87,6 +88,17 @@ public sealed class ClusterFilesTests : LabScenario
         ("would be lost in a restart", "d2fc80a dac85e0 deff8ec"),
         ("has no value", "d3af10f d640a89 d640e4f d7456ef d863253 db638e1 db7a9f6 de317a8 df4dc12"),
     ];
+
+    /// <summary>The samples that name another definition than their file does. They are loaded with the name of their file.</summary>
+    private static readonly Dictionary<string, string> PastedNames = new()
+    {
+        ["public/get/ilm/spec-get.json"] = "my_policy",
+        ["public/get/index-templates/spec-get.json"] = "my-index-template",
+        ["public/get/ingest/spec-get.json"] = "my-pipeline-id",
+        ["public/get/roles/spec-get.json"] = "my_admin_role",
+        ["public/get/slm/spec-get.json"] = "daily-snapshots",
+        ["public/pfelk/index-templates/pfelk-kea-dhcp.json"] = "pfelk-kea",
+    };
 
     public static IEnumerable<TheoryDataRow<string>> Names => Cases.Select(each => each.Value.Access == "ssm"
         ? new TheoryDataRow<string>(each.Key).WithTrait(NeedsProcessAttribute.Trait, "the bastion's shell").WithTrait(Tier.Name, Tier.Ci)
@@ -276,7 +288,10 @@ public sealed class ClusterFilesTests : LabScenario
         foreach (var file in name is null ? [] : FilesOf(name))
         {
             var path = file.StartsWith("public/settings/", StringComparison.Ordinal) ? "settings.json" : file.Split('/', 3)[2];
-            Lab.Copy.Write($"cluster/{path}", File.ReadAllText(Path.Combine(FolderOf(file), file)));
+            var text = File.ReadAllText(Path.Combine(FolderOf(file), file));
+            if (PastedNames.TryGetValue(file, out var pasted))
+                text = new Regex(pasted).Replace(text, Path.GetFileNameWithoutExtension(file), count: 1);
+            Lab.Copy.Write($"cluster/{path}", text);
         }
         foreach (var (path, text) in extraFiles) Lab.Copy.Write($"cluster/{path}", text);
     }

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Quorum.Base.Input.Text;
 
 namespace Quorum.Base.Clients.Git;
 
@@ -58,7 +59,7 @@ internal static class WorkingTree
     /// <summary>Where git cannot create a link, it writes the link's target into a plain file.</summary>
     private static bool IsLinkWrittenAsFile(string path) => File.Exists(path)
         && !IsLink(path)
-        && GitProgram.Read(Path.GetDirectoryName(path)!, "cat-file", "blob", $":./{Path.GetFileName(path)}") == File.ReadAllText(path);
+        && GitProgram.Read(Path.GetDirectoryName(path)!, "cat-file", "blob", $":./{Path.GetFileName(path)}") == TextFile.ReadAll(path);
 
     private static IEnumerable<MissingContent> CaseMismatches(string path)
     {

@@ -59,7 +59,7 @@ internal sealed class Consent(QuorumSettings settings)
     /// the command includes that list's names too.
     /// </summary>
     public Advice CommandWithAllow(IEnumerable<string> names, Advice? command = null) =>
-        (command ?? Advice.Rerun).With("--allow", string.Join('+', settings.Origin?.AllowListFile is null ? names : Names.Union(names)));
+        (command ?? Advice.Rerun).With("--allow", JoinedNames.Join(settings.Origin?.AllowListFile is null ? names : Names.Union(names)));
 
     /// <summary>Works like <see cref="CommandWithAllow"/>, and keeps the names that this run was given.</summary>
     public Advice CommandAlsoAllowing(IEnumerable<string> names, Advice? command = null) => CommandWithAllow(Names.Union(names), command);

@@ -22,19 +22,19 @@ internal sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string
         if (Items.Count == 0) return this;
 
         var words = Parameter.Separator is { } separator ? Items.SelectMany(item => item.Split(separator)) : Items;
-        if (!Parameter.IsSecret) words = words.Select(TypedText.Trim);
+        if (!Parameter.IsSecret) words = words.Select(word => LowerCaseValues.Normalize(Parameter.Name, TypedText.Trim(word)));
 
         var items = Parameter.Kind switch
         {
             ParameterKind.Switch => words.Select(AsTrueOrFalse),
-            ParameterKind.Names => words.SelectMany(TypedText.SplitList).Select(CanonicalTargetName).Distinct().DefaultIfEmpty(""),
+            ParameterKind.Names => words.SelectMany(TypedText.SplitList).Select(CanonicalName).Distinct().DefaultIfEmpty(""),
             _ => words.Select(word => TypedText.KnownSpelling(word, Setting.FindByParameter(Parameter.Name)?.Format.Choices)),
         };
         return this with { Items = [.. items] };
 
-        string CanonicalTargetName(string name)
+        string CanonicalName(string name)
         {
-            if (!HoldsTargetNames || TypedText.IsDash(name[0])) return name;
+            if (!HoldsTargetNames || TypedText.IsDash(name[0])) return JoinedNames.Join(name);
 
             return build.FindTarget(name) ?? name;
         }

@@ -125,8 +125,9 @@ internal static partial class InfraOptions
         TypedText.ParseBoolean(value) is { } refresh ? settings with { Provision = settings.Provision with { Refresh = refresh } } : null;
 
     /// <summary>Converts an option's value to the text format of the stack's configuration.</summary>
-    private static string Normalized(InfraConfigKey key, string value)
+    private static string Normalized(InfraConfigKey key, string typed)
     {
+        var value = LowerCaseValues.Normalize(key.Name, typed);
         if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } flag) return flag ? "true" : "false";
         if (!IsList(key.Name)) return TypedText.KnownSpelling(value, ValueForm.Of(key.Property).Choices);
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 using Quorum.Rollout.Versions;
 
@@ -35,7 +36,7 @@ internal static class KnownVersionsFile
         var file = Path.Combine(root, Name);
         try
         {
-            return File.Exists(file) ? KnownVersions.Parse(File.ReadAllText(file)) : null;
+            return File.Exists(file) ? KnownVersions.Parse(JsonText.ReadFile(file)) : null;
         }
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Input.Settings;
@@ -13,6 +14,7 @@ internal static class LockFile
         PropertyNameCaseInsensitive = true,
         NumberHandling = JsonNumberHandling.AllowReadingFromString,
         AllowDuplicateProperties = false,
+        AllowTrailingCommas = true,
     };
 
     /// <param name="name">Path from the root.</param>
@@ -26,7 +28,7 @@ internal static class LockFile
         if (!File.Exists(file)) return null;
         try
         {
-            var read = JsonSerializer.Deserialize<T>(File.ReadAllText(file), Json) ?? throw new JsonException("it is empty");
+            var read = JsonSerializer.Deserialize<T>(JsonText.ReadFile(file), Json) ?? throw new JsonException("it is empty");
             return flaw(read) is { } wrong ? throw new JsonException(wrong) : read;
         }
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)

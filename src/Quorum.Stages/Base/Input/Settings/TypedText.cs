@@ -1,10 +1,11 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Input.Settings;
 
 /// <summary>Cleans up and matches the names and values that users type or paste.</summary>
-internal static class TypedText
+internal static partial class TypedText
 {
     private const int MaxTypos = 2;
 
@@ -46,11 +47,8 @@ internal static class TypedText
     internal static string Trim(string text) => text.Trim([' ', .. text.Distinct().Where(IsInvisible)]);
 
     /// <summary>Splits a list of names at plus signs, commas, semicolons and spaces.</summary>
-    internal static string[] SplitList(string text)
-    {
-        char[] separators = ['+', ',', ';', .. text.Distinct().Where(char.IsWhiteSpace)];
-        return [.. text.Split(separators).Select(Trim).Where(item => item.Length > 0)];
-    }
+    internal static string[] SplitList(string text) =>
+        [.. JoinedNames.Split(OtherSeparator().Replace(text, "+")).Select(Trim).Where(item => item.Length > 0)];
 
     /// <returns>The Boolean value, or null if the text is not a known spelling of true or false.</returns>
     internal static bool? ParseBoolean(string text) => text.ToLowerInvariant() switch
@@ -71,4 +69,7 @@ internal static class TypedText
 
     private static int Distance(string a, string b) =>
         Math.Abs(a.Length - b.Length) > MaxTypos ? int.MaxValue : Spelling.Distance(a, b);
+
+    [GeneratedRegex(@"[,\s]|(?<!\\);")]
+    private static partial Regex OtherSeparator();
 }

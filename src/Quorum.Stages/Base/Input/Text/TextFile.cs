@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Foundation;
 
 namespace Quorum.Base.Input.Text;
 
@@ -12,6 +13,9 @@ internal sealed record TextFile(string Path, string Text)
     public const string GarbledRemedy = "save the file as UTF-8, and type the line again if it looks damaged";
 
     private const int BlockCharacters = 4096;
+
+    /// <summary>The limit for a file that has no smaller one of its own.</summary>
+    private const int MaxWholeMiB = 64;
 
     public IEnumerable<(int Number, string Text)> Lines => Text.Split('\n').Select((line, index) => (index + 1, line));
 
@@ -48,10 +52,33 @@ internal sealed record TextFile(string Path, string Text)
         return null;
     }
 
+    /// <summary>Reads a file that is too rarely edited, or too freely formed, for the checks of <see cref="Read"/>.</summary>
+    /// <exception cref="StageException">The file is too large.</exception>
+    public static string ReadAll(string path)
+    {
+        RequireWithinLimit(path);
+
+        // A pipe has no length. The limit is three times as high here, because U+FFFD replaces one byte with three.
+        return Decode(File.OpenRead(path), (3 * MaxWholeMiB) << 20) ?? throw TooLarge(path);
+    }
+
+    /// <exception cref="StageException">The file is too large to be read whole.</exception>
+    public static void RequireWithinLimit(string path)
+    {
+        if (new FileInfo(path) is { Exists: true, Length: > MaxWholeMiB << 20 }) throw TooLarge(path);
+    }
+
+    /// <summary>Replaces the no-break spaces that come along when text is copied from a web page or a document.</summary>
+    public static string WithPlainSpaces(string text) => text.Replace('\u00A0', ' ').Replace('\u2007', ' ').Replace('\u202F', ' ');
+
     /// <summary>Finds U+FFFD, which stands for bytes that are not UTF-8, and NUL, which PowerShell's >> appends with UTF-16.</summary>
     public static int? FirstGarbledLine(string text)
     {
         var index = text.AsSpan().IndexOfAny('\uFFFD', '\0');
         return index < 0 ? null : text.AsSpan(0, index).Count('\n') + 1;
     }
+
+    private static StageException TooLarge(string path) => new(
+        $"{path} is larger than {MaxWholeMiB} MiB, which is the most that Quorum reads of such a file.",
+        $"move the file out of that folder, or replace it with the one you meant, then {Advice.Rerun}");
 }

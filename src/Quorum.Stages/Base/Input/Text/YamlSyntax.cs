@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
 
 namespace Quorum.Base.Input.Text;
 
@@ -9,24 +10,44 @@ internal static partial class YamlSyntax
     public const string SyntaxHint =
         "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
 
+    private const string SlashesProblem = "// does not begin a comment in YAML", SlashesHint = "begin a comment with #";
+
     /// <returns>A parser for the validated text, or null if the file is not valid YAML.</returns>
     public static Parser? Open(TextFile file, Findings findings)
     {
-        var firstError = FirstError(file.Text);
-        if (firstError is not { } first) return Parse(file.Text);
-
-        if (first.Problem == JsonText.TooDeepMessage)
+        var text = file.Text;
+        var error = FirstError(text);
+        if (error is not null && error.Problem != JsonText.TooDeepMessage)
         {
-            findings.Refuse(file.Path, (int)first.Line, first.Problem, first.Remedy);
-            return null;
+            text = IndentEnclosedValues(HarmlessTabs().Replace(text, found => found.Value.Replace("\t", "")));
+            error = FirstError(text) is { } remaining ? Explain(remaining, file) : null;
         }
 
-        var indented = IndentEnclosedValues(file.Text);
-        var remainingError = FirstError(indented);
-        if (remainingError is not { } remaining) return Parse(indented);
+        if ((error ?? FirstSlashComment(text)) is not var (line, problem, remedy)) return Parse(text);
 
-        var (line, problem, remedy) = FirstPasteError(file) ?? remaining;
-        findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", remedy);
+        findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), problem, remedy);
+        return null;
+    }
+
+    private static SyntaxError Explain(SyntaxError error, TextFile file)
+    {
+        var cause = FirstPasteError(file, error.Line) ?? error;
+        return cause with { Problem = $"not valid YAML ({cause.Problem})" };
+    }
+
+    /// <summary>Finds a comment that YAML reads as part of a name or a value. In a script, the slashes do begin a comment.</summary>
+    private static SyntaxError? FirstSlashComment(string text)
+    {
+        if (!SlashComment().IsMatch(text)) return null;
+
+        var parser = Parse(text);
+        for (Scalar? previous = null; parser.MoveNext(); previous = parser.Current as Scalar)
+        {
+            var isScript = previous?.Value is "source" or "script" or "if";
+            if (isScript || parser.Current is not Scalar { Style: ScalarStyle.Plain } scalar) continue;
+            if (SlashComment().IsMatch(scalar.Value)) return new(scalar.Start.Line, SlashesProblem, $"{SlashesHint}, or quote the value");
+        }
+
         return null;
     }
 
@@ -35,11 +56,14 @@ internal static partial class YamlSyntax
         EnclosedValue().Replace(text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
 
     // YamlDotNet reports the wrong line for a misplaced tab or non-breaking space, so this method finds the correct line.
-    private static SyntaxError? FirstPasteError(TextFile file)
+    private static SyntaxError? FirstPasteError(TextFile file, long reportedLine)
     {
         foreach (var (number, text) in file.Lines)
         {
             if (text.StartsWith("```", StringComparison.Ordinal)) return new(number, "the fence of a Markdown code block", "delete it");
+
+            // Slashes elsewhere in the file may be a script's comment.
+            if (reportedLine - number is 0 or 1 && text.TrimStart() is ['/', '/', ..]) return new(number, SlashesProblem, SlashesHint);
             if (InvalidWhitespace().IsMatch(text))
                 return new(number, "a tab or a non-breaking space is used instead of a normal space");
         }
@@ -94,6 +118,13 @@ internal static partial class YamlSyntax
 
     [GeneratedRegex(@"^ *\t\s*[^\s#]|^[^#]*:\u00A0")]
     private static partial Regex InvalidWhitespace();
+
+    // Matches the indentation of an empty line or of a comment, where a tab has no meaning.
+    [GeneratedRegex(@"^[ \t]+(?=#|$)", RegexOptions.Multiline)]
+    private static partial Regex HarmlessTabs();
+
+    [GeneratedRegex(@"(\A|\s)//(\s|\z)|\s//\w")]
+    private static partial Regex SlashComment();
 
     internal sealed record SyntaxError(long Line, string Problem, string Remedy = SyntaxHint);
 }

@@ -12,6 +12,8 @@ internal sealed partial class Cron(string text)
     private const int SampledRuns = 170, LastSampledYear = 9000;
     private const double MaxIntervalMilliseconds = 99_999 * 86_400_000.0;
 
+    public static readonly Version FirstVersionWithIntervals = new(8, 16);
+
     private static readonly (string Name, int MaxStep)[] Fields =
         [("second", 59), ("minute", 59), ("hour", 23), ("day", 31), ("month", 12), ("weekday", 7), ("year", 9999)];
 
@@ -38,8 +40,8 @@ internal sealed partial class Cron(string text)
         }
     }
 
-    /// <summary>The time between the first two runs of a year, or null if there are not two runs.</summary>
-    public TimeSpan? ShortestInterval => Intervals.Cast<TimeSpan?>().FirstOrDefault();
+    /// <summary>The shortest of the <see cref="Intervals"/>, or null if there are not two runs.</summary>
+    public TimeSpan? ShortestInterval => Intervals.Cast<TimeSpan?>().Min();
 
     /// <summary>The times between the first runs of a year. There are enough of them to span a week of hourly runs.</summary>
     public IEnumerable<TimeSpan> Intervals

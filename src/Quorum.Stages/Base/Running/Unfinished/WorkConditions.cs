@@ -1,3 +1,4 @@
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Running.Unfinished;
@@ -21,10 +22,10 @@ internal static class WorkConditions
     {
         if (IsFullRestore(WorkOption.Of(newCommand))) return IsFullRestore(earlier.Options);
 
-        var earlierIndices = earlier.ValueOf(IndicesOption)?.Split('+');
+        var earlierIndices = JoinedNames.Split(earlier.ValueOf(IndicesOption));
         if (earlierIndices is null || earlier.ValueOf("--restore-features") is not null) return false;
 
-        var requested = ValueOf(newCommand, IndicesOption)?.Split('+') ?? [];
+        var requested = JoinedNames.Split(ValueOf(newCommand, IndicesOption)) ?? [];
         return HaveSameValues(newCommand, earlier, "--restore-prefix") && earlierIndices.All(requested.Contains);
     }
 

@@ -2,6 +2,7 @@ using Pulumi.Automation;
 using Pulumi.Automation.Commands.Exceptions;
 using Pulumi.Automation.Events;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 using Quorum.Infra;
 
@@ -37,7 +38,7 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool canWrite, IProg
         await OpenAsync(create: canWrite, cancellation);
         if (!canWrite) _restoreStackFile ??= BackUpStackFile();
 
-        var originalContent = File.Exists(StackFile) ? File.ReadAllText(StackFile) : "";
+        var originalContent = File.Exists(StackFile) ? TextFile.ReadAll(StackFile) : "";
         var values = PulumiSession.Configuration(config, originalContent.Contains(PulumiSession.IgnoreTags, StringComparison.Ordinal));
         await RunAsync("configure", _ => Stack.SetAllConfigAsync(values, cancellation));
     }

@@ -39,7 +39,7 @@ internal sealed class MappingReview(SourceFile file)
     }
 
     private static string? Suggest(string[] known, string name) =>
-        known.Contains(name) ? null : Array.Find(known, each => Spelling.Distance(each, name) == 1);
+        known.Contains(name) ? null : Array.Find(known, each => Spelling.Distance(each, name.Trim().ToLowerInvariant()) <= 1);
 
     private void CheckType(JsonNode type)
     {

@@ -19,7 +19,9 @@ internal static partial class RolePattern
                 $"{pattern} excludes nothing: in a role, a minus sign is an ordinary character",
                 $"list the wanted indices, or write one pattern such as {ExclusionExample(pattern[1..])}");
 
-        if (IndexPattern.ProblemWith(pattern) is { } problem) return problem;
+        // A wildcard in place of the sign would grant access to other indices too.
+        Remedy separateRemedy = $"{IndexPattern.SeparateRemedy}; if it is one name, write /{AsRegex(pattern).Replace("+", "[+]")}/";
+        if ((IndexPattern.SeparatorProblem(pattern, separateRemedy) ?? IndexPattern.ProblemWith(pattern)) is { } problem) return problem;
 
         var hasSelector = pattern.Contains("::", StringComparison.Ordinal);
         return hasSelector ? new($"{pattern} contains a :: selector, which a role does not allow", "write only the index name") : null;

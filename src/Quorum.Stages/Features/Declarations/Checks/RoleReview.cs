@@ -20,7 +20,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     /// Fixes two unambiguous mistakes that Elasticsearch would reject: a single name instead of a list, and a duplicate privilege. A valid
     /// role is left unchanged, so that its hash still matches the hash that the last deployment recorded.
     /// </summary>
-    public static void Normalize(JsonObject role)
+    public void Normalize(JsonObject role)
     {
         WrapInLists(role, "cluster", "run_as");
         foreach (var entry in Entries(role, "remote_cluster").OfType<JsonObject>())
@@ -28,6 +28,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
 
         foreach (var entry in IndexPermissions(role).OfType<JsonObject>())
         {
+            file.ReadLinesAsItems(entry, "names");
             WrapInLists(entry, "clusters", "privileges");
             if (entry["field_security"] is JsonObject fieldSecurity) WrapInLists(fieldSecurity, "grant", "except");
             if (entry["privileges"] is not JsonArray privileges) continue;
@@ -63,8 +64,9 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
 
     private static JsonArray Entries(JsonNode role, string name) => role[name] as JsonArray ?? [];
 
-    private static void WrapInLists(JsonObject map, params string[] names)
+    private void WrapInLists(JsonObject map, params string[] names)
     {
+        file.ReadLinesAsItems(map, names);
         foreach (var name in names.Where(map.ContainsKey))
         {
             var value = map[name];

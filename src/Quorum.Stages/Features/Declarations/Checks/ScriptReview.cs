@@ -29,12 +29,14 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
         if ($"{script["lang"]}" is not ("painless" or "mustache" or "expression"))
             file.Warn(
                 script["lang"]!, "this script language requires a plugin", "set lang to painless, or to mustache for a search template");
-        if ($"{script["lang"]}" == "mustache") CheckTemplate(script["source"]!);
+        if ($"{script["lang"]}" == "mustache") CheckTemplate(script);
     }
 
-    private void CheckTemplate(JsonNode source)
+    private void CheckTemplate(JsonNode script)
     {
-        var template = $"{source}";
+        var template = SearchTemplateText.ToJson($"{script["source"]}");
+        var source = file.InPlaceOf(script["source"]!, template);
+        script["source"] = source;
         if (MustacheSyntax.Check(template) is not { } syntaxError) return;
 
         var earlierTagCount = template.AsSpan(0, syntaxError.Offset).Count(syntaxError.Tag);

@@ -25,6 +25,12 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         var problem = NameProblem($"{policy["name"]}");
         if (problem is not null) file.Refuse(policy["name"], problem.What, problem.Remedy);
 
+        if (version < Cron.FirstVersionWithIntervals && new Cron($"{policy["schedule"]}").Interval is not null)
+            file.Refuse(
+                policy["schedule"],
+                $"a time span as the schedule needs Elasticsearch {Cron.FirstVersionWithIntervals} or later",
+                "write a schedule such as 0 0 0/6 * * ? (every six hours)");
+
         if (policy["retention"] is { } retention) CheckRetention(retention);
         if (policy["config"] is { } config) CheckConfig(config);
 
@@ -79,13 +85,20 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
     // Elasticsearch ignores an unknown key here, and leaves out of every snapshot what a pattern does not match.
     private void CheckConfig(JsonNode config)
     {
+        file.ReadLinesAsItems(config, "indices", "feature_states");
         if (!fields.Check(config, "config", ConfigFields)) return;
         if (config["metadata"] is { } metadata) CheckMetadata(metadata);
 
         // A single string is split at its commas, but not trimmed. The items of a list are not split.
         var indices = config["indices"];
-        file.RefuseEach(indices, IndexPattern.ProblemWith, indices is JsonArray ? null : $"{indices}".Split(','));
+        file.RefuseEach(indices, ProblemWithIndex, indices is JsonArray ? null : $"{indices}".Split(','));
     }
+
+    private Problem? ProblemWithIndex(string pattern) => version.Major >= 8 && SystemIndex().IsMatch(pattern)
+        ? new(
+            $"{pattern} is a system index, so every snapshot of this policy would fail",
+            "delete it, and list its feature, such as security or kibana, under feature_states")
+        : IndexPattern.ProblemWith(pattern);
 
     private void CheckMetadata(JsonNode metadata)
     {
@@ -100,7 +113,7 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
     private void CheckUnhealthyAfter(JsonNode unhealthyAfter, string schedule)
     {
         var problem = FieldType.FindByName("time").ProblemWith(UnhealthyAfterField, unhealthyAfter);
-        var interval = new Cron(schedule).ShortestInterval;
+        var interval = new Cron(schedule).Intervals.Cast<TimeSpan?>().Max();
         if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < interval?.TotalMilliseconds)
             problem = new($"{UnhealthyAfterField} is shorter than the time between two snapshots", $"increase {UnhealthyAfterField}");
 
@@ -109,4 +122,11 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
 
     [GeneratedRegex(@"(?<!\\)\{(now|[0-9][^{}|]*\|\|)(([+-][0-9]*|/)[yMwdhHms])*(\{(?<format>[^{}]+)\})?\}")]
     private static partial Regex DateMath();
+
+    // Elasticsearch refuses only the exact name of a system index, and neither its alias nor a pattern.
+    [GeneratedRegex("""
+        \A\.((security(-tokens|-profile)?|synonyms|query-rules|transform-internal|ml-inference|fleet-[a-z-]+)-[0-9]+ | kibana_[\w.]*[0-9]
+        | tasks | async-search | geoip_databases | (triggered_)?watches | logstash | ml-(config|meta) | apm-agent-configuration)\z
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex SystemIndex();
 }

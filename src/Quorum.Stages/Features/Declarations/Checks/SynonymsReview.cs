@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Text;
 using Quorum.Base.Input.Values;
 using Quorum.Features.Declarations.Known;
 
@@ -28,6 +29,7 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
 
         var ids = new HashSet<string>();
         var wellFormed = rules.Where(rule => fields.Check(rule, "a rule", "id:text synonyms:text!")).OfType<JsonNode>().ToList();
+        foreach (var rule in wellFormed) rule["synonyms"] = TextFile.WithPlainSpaces($"{rule["synonyms"]}");
         file.CheckSynonyms(wellFormed);
         foreach (var rule in wellFormed)
         {

@@ -22,6 +22,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         }
 
         RefusePassword(name, body);
+        file.ReadLinesAsItems(body, "read", "append", "roles");
         if (!fields.Check(body, $"user {name}", Fields)) return null;
 
         CheckUser(name, body);
@@ -183,7 +184,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 
     // An index's name can have neither a comma nor a space.
     private static string[] Split(string item) =>
-        RolePattern.IsRegex(item) ? [item] : item.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+        RolePattern.IsRegex(item) ? [item] : item.Split([',', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
     [GeneratedRegex(@"\Assm:secrets(/[A-Za-z0-9._-]+)+\z")]
     private static partial Regex PasswordReference();

@@ -10,6 +10,7 @@ namespace Quorum.Features.Images.Config;
 internal sealed partial class JvmOptions(Findings findings)
 {
     private const int MinHeapBytes = 1 << 20;
+    private const string BootstrapFailure = "which fails a bootstrap check, so nodes would not start";
 
     /// <summary>The environment variables that contain JVM options, in the order in which the JVM receives them.</summary>
     private static readonly string[] OptionVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
@@ -79,11 +80,16 @@ internal sealed partial class JvmOptions(Findings findings)
         if (_initialHeap is null || _maxHeap is null)
         {
             var missing = _maxHeap is null ? "-Xmx" : "-Xms";
-            findings.Warn(heap.File, heap.Line, $"{heap.Option} is set without a matching {missing}", remedy);
+            var problem = $"{heap.Option} is set without a matching {missing}";
+
+            // Java then starts with a small heap, or lets the heap grow to at least a quarter of the memory.
+            var sizesDiffer = _initialHeap is null || HeapMiB < nodes.MemoryMiB / 4;
+            if (sizesDiffer && nodes.UseImagesHeap) findings.Refuse(heap.File, heap.Line, $"{problem}, {BootstrapFailure}", remedy);
+            else findings.Warn(heap.File, heap.Line, problem, remedy);
         }
         else if (_initialHeap.Bytes != _maxHeap.Bytes)
         {
-            var problem = $"{heap.Option} differs from {_initialHeap.Option}, which fails a bootstrap check, so nodes would not start";
+            var problem = $"{heap.Option} differs from {_initialHeap.Option}, {BootstrapFailure}";
             findings.Refuse(heap.File, heap.Line, problem, remedy);
         }
     }
@@ -95,7 +101,8 @@ internal sealed partial class JvmOptions(Findings findings)
     {
         if (_ignoresUnknownOptions) return;
 
-        Remedy rightForms = "write it like -Xmx2g, -XX:+UseG1GC, -XX:MaxDirectMemorySize=1g or -Dname=value, in the same case";
+        Remedy rightForms = "write it like -Xmx2g, -XX:+UseG1GC, -XX:MaxDirectMemorySize=1536m, -XX:MaxRAMPercentage=50 or -Dname=value, "
+            + "in the same case, and with a whole number for a size";
         foreach (var (file, line, name) in _misspeltOptions) findings.Refuse(file, line, $"Java does not start with {name}", rightForms);
 
         Remedy remedy = "delete it: Elasticsearch configures the garbage collector and its log";
@@ -220,12 +227,15 @@ internal sealed partial class JvmOptions(Findings findings)
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex RemovedOptionPattern();
 
-    // Matches a wrong case or a second dash, an -X option that Java lacks, a Boolean with a value, and a unit such as mb.
+    // Matches a wrong case or a second dash, an -X option that Java lacks, a Boolean with a value, and a number that Java cannot read.
     [GeneratedRegex("""
         ^(-x|--[xXD]|-d[\w.-]+=
         |-X(?!X:([+-][A-Z]\w*\z|[A-Z]\w*[=:]|StartFlightRecording)|m[sxn]|ss|log|int|comp|mixed|batch|share|rs|debug|run|no|verify
             |bootclasspath|check|diag|future|max|min|showSettings)
-        |-XX:\w+=(true|false)\z|-X(ss|mn|X:\w+Size=)[0-9.]+(?i:[kmgt]i?b)\z)
+        |-XX:\w+=(true|false)\z
+        |-X(ss|mn|X:\w+(Size|RAM|Count|Threads|Percent)=)(?!(?i:-?[0-9]+[kmgt]?|0x[0-9a-f]+)\z)
+        |-XX:\w+(Millis|Ratio|Threshold|Interval)=(?!-?[0-9]+(\.[0-9]+|(?i:[kmgt]))?\z)
+        |-XX:\w+RAMPercentage=(?!(100(\.0+)?|[0-9]{1,2}(\.[0-9]+)?)\z))
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex MisspeltOptionPattern();
 

@@ -19,6 +19,9 @@ internal sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool All
     /// </summary>
     internal string? ReindexFrom { get; init; }
 
+    /// <summary>False if every node group sets its own heap.</summary>
+    internal bool UseImagesHeap { get; init; } = true;
+
     internal IReadOnlyList<SlotSpec> DataSlots { get; init; } = [];
 
     /// <param name="ofImage">Returns the image's attributes. It is called only if they matter.</param>

@@ -51,16 +51,41 @@ internal static partial class ProfilesSettings
         $"to use the file as one profile's elasticsearch.yml, move it next to the Dockerfile, "
             + $"and set {Parameter} in that profile to the file's name; see {Advice.Docs("settings-per-profile")}");
 
-    /// <summary>Warns about a profile-specific settings file, unless at least one profile uses it.</summary>
-    public static void WarnIfUnused(string imageFolder, string path, Findings findings)
+    /// <summary>Refuses each file that is named for one profile, as in <c>cluster/</c>, but would not apply to that profile.</summary>
+    /// <param name="isCopied">Returns whether a Dockerfile step copies the given path.</param>
+    public static void RefuseIneffective(BuildContext context, Func<string, bool> isCopied, QuorumSettings settings, Findings findings)
     {
-        var profilesFolder = new DirectoryInfo(Path.Combine(imageFolder, "..", "..", ".nuke"));
-        var files = profilesFolder.Exists ? profilesFolder.EnumerateFiles("parameters*.json") : [];
-        if (files.Any(file => File.ReadAllText(file.FullName).Contains($"\"{path}\""))) return;
+        var linkTargets = context.Entries.Select(entry => Path.GetFileName(entry.Target));
+        var besideDockerfile = new DirectoryInfo(settings.ImageFolder).GetFiles().Select(file => file.Name);
+        var unused = besideDockerfile.Where(name => !isCopied(name)).Except(linkTargets).Order(StringComparer.Ordinal).ToList();
+        var manual = Advice.Docs("settings-per-profile");
+        foreach (var name in unused.Where(name => IsProfileFile(name) && !IsNamedByAProfile(name, settings)))
+        {
+            Remedy remedy = $"set {Parameter} in a profile to the name of this file, or delete the file; see {manual}";
+            findings.Refuse(name, null, "no profile uses this file, so it is not in the image", remedy);
+        }
 
-        Remedy remedy = $"set {Parameter} in a profile to the name of this file; see {Advice.Docs("settings-per-profile")}";
-        findings.Warn(path, null, "no profile uses this file, so it is not in the image", remedy);
+        var profiles = ParameterFile.ProfilesIn(settings.Root);
+        foreach (var path in unused.Concat(context.Entries.Select(entry => entry.Path).Where(JvmOptions.IsOptionsFile)))
+        {
+            var suffix = OtherFileWithSuffix().Match(path).Groups["suffix"].Value;
+            if (!profiles.Contains(suffix)) continue;
+
+            Remedy remedy = $"rename or delete the file; a profile can have its own heap in NodeGroups, and its own settings: {manual}";
+            findings.Refuse(path, null, $"the file is named for the profile {suffix}, but all profiles share such a file", remedy);
+        }
     }
+
+    private static bool IsNamedByAProfile(string name, QuorumSettings settings)
+    {
+        var folder = new DirectoryInfo(Path.Combine(settings.Root, ".nuke"));
+        var files = folder.Exists ? folder.EnumerateFiles("parameters*.json") : [];
+        return name == PathOf(settings)
+            || files.Any(file => new JsonText(TextFile.ReadAll(file.FullName)).WithoutComments.Contains($"\"{name}\""));
+    }
+
+    [GeneratedRegex(@"^(plugins\.(?<suffix>.+)\.txt|Dockerfile\.(?<suffix>.+)|.*\.(?<suffix>[^./]+)\.options)\z")]
+    private static partial Regex OtherFileWithSuffix();
 
     [GeneratedRegex(@"^elasticsearch[._-][\w.-]+\.ya?ml\z")]
     private static partial Regex ProfileFileName();

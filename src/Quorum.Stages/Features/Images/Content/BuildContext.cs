@@ -74,6 +74,8 @@ internal sealed record BuildContext(
         var dockerfile = Path.Combine(folder, DockerfileName);
         try
         {
+            // The Dockerfile is read even if .dockerignore excludes it, so the limit of the context does not cover it.
+            TextFile.RequireWithinLimit(dockerfile);
             var ignore = DockerIgnore.Read(folder);
             var found = new List<ContextEntry>();
             long bytes = 0, held = 0;

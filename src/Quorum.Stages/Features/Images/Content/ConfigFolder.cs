@@ -38,10 +38,10 @@ internal sealed partial class ConfigFolder(
     public static BuildContext WithLinkedFiles(BuildContext context) =>
         context with { Entries = [.. context.Entries.Select(entry => ResolveLink(entry, context))] };
 
-    /// <summary>Converts a file that must be UTF-8. Any other file may be binary, and keeps its bytes.</summary>
+    /// <summary>Converts a file that must be UTF-8. Any other file may be binary or name its own encoding, and keeps its bytes.</summary>
     public static FileContent InNodeEncoding(string path, FileContent content)
     {
-        var isText = IsInConfig(path) && Path.GetExtension(path) is ".txt" or ".yml" or ".properties" or ".pem";
+        var isText = IsInConfig(path) && ExtensionOf(path) is not (".bin" or ".dat" or ".xml");
         var isReadByQuorum = path is BuildContext.DockerfileName or PluginList.FileName || IsSettingsOrJvmOptions(path);
         return isReadByQuorum || (isText && !JvmOptions.LooksLikeOptions(path)) ? content.AsUtf8() : content;
     }
@@ -79,6 +79,8 @@ internal sealed partial class ConfigFolder(
         return target with { Path = entry.Path, Content = InNodeEncoding(entry.Path, target.Content) };
     }
 
+    private static string ExtensionOf(string path) => Path.GetExtension(path).ToLowerInvariant();
+
     private static bool IsInConfig(string path) => path.StartsWith("config/", StringComparison.Ordinal);
 
     private void WarnIfSettingsAreReplaced(List<ContextEntry> entries)
@@ -100,6 +102,8 @@ internal sealed partial class ConfigFolder(
         if (JvmOptions.IsOptionsFile(name)) return Rewrite(entry, _jvmOptions.Read);
 
         CheckOtherFile(entry, name, plugins);
+        if (SynonymsName().IsMatch(name) && content.Lines().Any(line => TextFile.WithPlainSpaces(line.Text) != line.Text))
+            return new(Encoding.UTF8.GetBytes(TextFile.WithPlainSpaces(TextFile.Decode(content.Open(), int.MaxValue)!)));
 
         var removesBom = IsInConfig(entry.Path) && content.HasBom && Utf8.IsValid(content.Head(int.MaxValue));
         return removesBom ? content.WithoutBom() : content;
@@ -176,7 +180,7 @@ internal sealed partial class ConfigFolder(
         var head = Head(entry);
         var isText = !head.Contains('\0') && !NoteName().IsMatch(path);
         var text = new PlainTextReview(path, entry.Content.Lines(), findings);
-        if (isText) text.CheckConflicts();
+        if (isText) text.CheckMarkers();
         if (isText && names.Any(SynonymsName().IsMatch)) text.CheckSynonyms();
 
         if (FirstGarbledLine(entry) is { } line)
@@ -211,9 +215,10 @@ internal sealed partial class ConfigFolder(
 
     private static int? FirstGarbledLine(ContextEntry entry)
     {
-        var garbledLines = Path.GetExtension(entry.Path) switch
+        var garbledLines = ExtensionOf(entry.Path) switch
         {
-            ".txt" or ".yml" => entry.Content.Lines().Where(line => TextFile.FirstGarbledLine(line.Text) is not null),
+            ".txt" or ".csv" or ".tsv" or ".yml" or ".yaml" or ".json" =>
+                entry.Content.Lines().Where(line => TextFile.FirstGarbledLine(line.Text) is not null),
             // Java reads properties files as Latin-1, so they need not be UTF-8. Only UTF-16 is rejected.
             ".properties" or ".pem" => entry.Content.Lines().Where(line => line.Text.Contains('\0')),
             _ => [],
@@ -227,7 +232,7 @@ internal sealed partial class ConfigFolder(
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex LookalikeName();
 
-    [GeneratedRegex(@"synonym.*\.txt\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"synonym(s?|.*\.(txt|csv|tsv|list))\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SynonymsName();
 
     // A note may underline a heading with what looks like a conflict marker.

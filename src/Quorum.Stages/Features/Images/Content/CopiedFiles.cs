@@ -63,11 +63,8 @@ internal static partial class CopiedFiles
                 continue;
             }
 
-            if (ProfilesSettings.IsProfileFile(path))
-            {
-                ProfilesSettings.WarnIfUnused(folder, path, findings);
-                continue;
-            }
+            // ProfilesSettings checks whether a profile uses the file.
+            if (ProfilesSettings.IsProfileFile(path)) continue;
 
             var remedy = path.Split('/')[0] == "config"
                 ? $"add to the Dockerfile: {kind.CopyConfigStep}"

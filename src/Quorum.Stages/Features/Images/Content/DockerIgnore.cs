@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Base.Input.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Images.Content;
@@ -41,7 +42,7 @@ internal sealed partial class DockerIgnore
 
     /// <summary>Reads <c>.dockerignore</c> of <paramref name="folder"/>; a folder without one ignores nothing.</summary>
     public static DockerIgnore Read(string folder) =>
-        new(File.Exists(Path.Combine(folder, FileName)) ? File.ReadAllText(Path.Combine(folder, FileName)) : "");
+        new(File.Exists(Path.Combine(folder, FileName)) ? TextFile.ReadAll(Path.Combine(folder, FileName)) : "");
 
     /// <param name="path">Relative to the context, slashes forward, no leading slash.</param>
     public bool Ignores(string path) => _lines.FindLast(line => line.Pattern.IsMatch(path)) is { Pattern: not null, Includes: false };

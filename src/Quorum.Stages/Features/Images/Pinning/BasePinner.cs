@@ -1,6 +1,7 @@
 using System.Net;
 using Quorum.Base.Clients.Docker;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Features.Images.Kibana;
 using Quorum.Foundation;
 using Quorum.Rollout;
@@ -91,7 +92,7 @@ internal sealed class BasePinner(HttpClient http, IClock clock)
         if (!write) return StageOutcome.Planned(stage, $"would configure Elasticsearch {newest}", facts);
         var kibana = await PinKibanaAsync(settings with { ElasticsearchVersion = $"{newest}" }, write, cancellation);
         var parameters = Path.Combine(settings.Root, ".nuke", "parameters.json");
-        var text = File.ReadAllText(parameters)
+        var text = TextFile.ReadAll(parameters)
             .Replace($"\"{settings.ElasticsearchVersion}\"", $"\"{newest}\"", StringComparison.Ordinal)
             .Replace($"\"{settings.BaseImage}\"", $"\"{repository}:{newest}\"", StringComparison.Ordinal);
         File.WriteAllText(parameters, text);

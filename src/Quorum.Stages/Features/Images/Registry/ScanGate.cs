@@ -3,6 +3,7 @@ using Amazon.ECR;
 using Amazon.ECR.Model;
 using Quorum.Base.Clients.Registry;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 
@@ -13,6 +14,8 @@ internal sealed record ScanException(string Name, DateOnly Until, string Reason)
 {
     public const string FileName = "scan-exceptions.json";
 
+    private static readonly JsonSerializerOptions Json = new(JsonFormats.Strict) { AllowTrailingCommas = true };
+
     /// <summary>Those in <c>scan-exceptions.json</c> beside the Dockerfile, if there is one.</summary>
     /// <exception cref="StageException">The file is not a list of name, until (yyyy-MM-dd) and reason.</exception>
     public static IReadOnlyList<ScanException> Read(string imageFolder)
@@ -21,8 +24,7 @@ internal sealed record ScanException(string Name, DateOnly Until, string Reason)
         if (!File.Exists(file)) return [];
         try
         {
-            var exceptions =
-                JsonSerializer.Deserialize<List<ScanException>>(File.ReadAllText(file), JsonFormats.Strict) ?? [];
+            var exceptions = JsonSerializer.Deserialize<List<ScanException>>(JsonText.ReadFile(file), Json) ?? [];
             return exceptions.Find(exception => string.IsNullOrWhiteSpace(exception.Reason)) is { } silent
                 ? throw new JsonException($"the exception for {silent.Name} gives no reason")
                 : exceptions;
@@ -30,7 +32,7 @@ internal sealed record ScanException(string Name, DateOnly Until, string Reason)
         catch (JsonException error)
         {
             throw new StageException(
-                $"{file} cannot be used: {error.Message}",
+                $"{file} cannot be used: {LockFile.Why(error)}",
                 """Write the file as a list of {"name": "CVE-…", "until": "yyyy-MM-dd", "reason": "…"}.""",
                 error);
         }

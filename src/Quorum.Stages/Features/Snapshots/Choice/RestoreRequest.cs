@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Snapshots.Choice;
@@ -37,7 +38,7 @@ internal sealed partial record RestoreRequest(
     {
         get
         {
-            var parameters = $"{Snapshot} {string.Join('+', Indices)} {string.Join('+', Features)} {Prefix} {From}";
+            var parameters = $"{Snapshot} {JoinedNames.Join(Indices)} {string.Join('+', Features)} {Prefix} {From}";
             if (FinishedBefore is not null || ReplacesExisting) parameters += $" {BeforeText} {ReplacesExisting}";
             return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parameters)));
         }
@@ -55,7 +56,7 @@ internal sealed partial record RestoreRequest(
     {
         // Without --restore-indices, --restore-replace selects all indices ("*"). An empty list would mean a full restore, which would also
         // overwrite this cluster's settings and policies.
-        var indexNames = indices?.Split('+') ?? (replaces ? ["*"] : []);
+        var indexNames = JoinedNames.Split(indices) ?? (replaces ? ["*"] : []);
         var featureNames = features?.Split('+') ?? [];
         var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)
         {

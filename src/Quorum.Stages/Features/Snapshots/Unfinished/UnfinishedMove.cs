@@ -1,4 +1,5 @@
 using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
@@ -35,6 +36,6 @@ internal sealed record UnfinishedMove(IReadOnlyList<string> Indices, DateTimeOff
     private static Advice GiveUpAdvice(string mode, IReadOnlyList<string> indices)
     {
         var command = Advice.To("MoveIn").With(GiveUpOption, mode);
-        return indices.Count == 0 ? command : command.With("--move-indices", string.Join('+', indices));
+        return indices.Count == 0 ? command : command.With("--move-indices", JoinedNames.Join(indices));
     }
 }

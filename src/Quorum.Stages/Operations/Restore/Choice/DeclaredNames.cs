@@ -1,4 +1,5 @@
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Declarations.Indices;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
@@ -34,7 +35,7 @@ internal sealed class DeclaredNames(IndexStore store, SnapshotCatalogue catalogu
 
             var choices =
                 from index in IndicesIn(snapshot, alias, record)
-                let indices = string.Join('+', request.Indices.Select(name => name == alias ? index : name))
+                let indices = JoinedNames.Join(request.Indices.Select(name => name == alias ? index : name))
                 select (Remedy)Advice.Rerun.With("--restore-indices", indices).With("--restore-snapshot", snapshot.Snapshot);
             throw new StageException(
                 $"Nothing was changed: Quorum cannot tell which index had the alias {alias} in snapshot {snapshot.Snapshot}, "

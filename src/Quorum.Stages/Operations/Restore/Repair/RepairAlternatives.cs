@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -54,7 +55,7 @@ internal sealed class RepairAlternatives(RepairContext context)
     {
         if (requestedSnapshot is not null)
         {
-            var restoreCommand = Advice.To("RestoreData").With("--restore-indices", lost.Index);
+            var restoreCommand = Advice.To("RestoreData").With("--restore-indices", JoinedNames.Join(lost.Index));
             var reason = $"no snapshot named {requestedSnapshot} has all shards of the current index {lost.Index}";
             return new(lost.Index, new(reason, $"search all snapshots: {restoreCommand}"));
         }
@@ -67,7 +68,9 @@ internal sealed class RepairAlternatives(RepairContext context)
         var originalName = IndexNameVariants.OriginalName(lost.Index);
         if (originalName == lost.Index) return new(lost.Index, new(problem, nextStep));
 
-        var prefixedCopy = Advice.To("RestoreData").With("--restore-indices", originalName).With("--restore-prefix", "restored-");
+        var prefixedCopy = Advice.To("RestoreData")
+            .With("--restore-indices", JoinedNames.Join(originalName))
+            .With("--restore-prefix", "restored-");
         Remedy originalNameAdvice = $"a snapshot may have the documents from before ILM renamed the index: {prefixedCopy}";
         return new(lost.Index, new(problem, Remedy.Join([originalNameAdvice, nextStep])));
     }
@@ -142,7 +145,7 @@ internal sealed class RepairAlternatives(RepairContext context)
     }
 
     private static Advice RestoreCommand(string index, SnapshotContent snapshot) =>
-        Advice.To("RestoreData").With("--restore-indices", index).With("--restore-snapshot", snapshot.Snapshot);
+        Advice.To("RestoreData").With("--restore-indices", JoinedNames.Join(index)).With("--restore-snapshot", snapshot.Snapshot);
 
     private Advice AllocateEmptyCommand(string index, int[] shards)
     {

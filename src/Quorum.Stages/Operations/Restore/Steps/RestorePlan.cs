@@ -1,4 +1,5 @@
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Input.Settings;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -62,7 +63,7 @@ internal sealed class RestorePlan
     /// <summary>Returns the command that restores these indices alone, from the same repository and with the same prefix.</summary>
     internal Advice CommandFor(IEnumerable<string> indices, string snapshot)
     {
-        var command = Advice.To("RestoreData").With("--restore-indices", string.Join('+', indices)).With("--restore-snapshot", snapshot);
+        var command = Advice.To("RestoreData").With("--restore-indices", JoinedNames.Join(indices)).With("--restore-snapshot", snapshot);
         if (Request.From is not null) command = command.With("--restore-from", Request.From);
         return Request.Prefix == "" ? command : command.With("--restore-prefix", Request.Prefix);
     }
