@@ -32,6 +32,8 @@ internal static class BlockedDeployment
         /// <summary>False, because nobody has to resume an interrupted update of the logins: the next CI job repeats the update.</summary>
         public override bool IsRecorded => false;
 
+        public override string? NameInHistory => null;
+
         public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
             Task.FromResult(StageOutcome.Planned(Name, "would add and remove logins as changed on this branch"));
 

@@ -114,7 +114,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         // A rollback of the nodes has worked although an index is unusable, and must not seem to have failed.
         var faults = await reading;
         var tolerated = run.Results.HasRolledBack ? faults.Value ?? [] : [];
-        if (faults.NotRead is null && tolerated is []) result = result with { Checks = [.. result.Checks, CheckIndices(faults)] };
+        if (faults.NotRead is null && tolerated is []) result = result with { Checks = [.. result.Checks, DeclaredIndicesCheck.Of(faults)] };
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 
@@ -142,13 +142,6 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             var (_, current) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
             return current with { Version = version };
         }
-    }
-
-    private static CheckResult CheckIndices(Reading<List<DiagnosedProblem>> faults)
-    {
-        var finding = faults.Judge(all => Finding.Of([.. all.Select(fault => $"{fault}")], "each is open, and takes writes"));
-        var remedy = faults.Value is { } found ? Remedy.Join(found.Select(fault => fault.Next)) : Advice.Status;
-        return CheckResult.Of("declared-indices", $"{remedy}", [finding]);
     }
 
     private static async Task<StageOutcome> EvaluateAsync(

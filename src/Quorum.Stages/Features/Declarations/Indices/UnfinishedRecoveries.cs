@@ -1,4 +1,5 @@
 using Quorum.Base.Cluster;
+using Quorum.Base.Input.Settings;
 using Quorum.Base.Running.Unfinished;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
@@ -33,5 +34,5 @@ internal sealed record UnfinishedRecoveries(IReadOnlyList<WorkRecord> Commands, 
     }
 
     private static string[] PatternsOf(WorkRecord restore) =>
-        restore.ValueOf("--restore-indices")?.Split('+') ?? (restore.ValueOf("--restore-features") is null ? ["*"] : []);
+        JoinedNames.Split(restore.ValueOf("--restore-indices")) ?? (restore.ValueOf("--restore-features") is null ? ["*"] : []);
 }
