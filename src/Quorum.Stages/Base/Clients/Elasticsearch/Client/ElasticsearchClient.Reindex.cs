@@ -40,8 +40,8 @@ internal sealed partial class ElasticsearchClient
             ["dest"] = new JsonObject { ["index"] = target, ["version_type"] = "external", ["pipeline"] = "_none" },
         };
 
-        // "auto" means a slice per shard. With only one slice, the primary and its replicas would take turns instead of working together.
-        var path = $"/_reindex?wait_for_completion=false&refresh=true&slices={(source["index.number_of_shards"] == "1" ? "2" : "auto")}";
+        // "auto" means a slice per shard. More slices would have to filter the shard by id, which is slow in a large one.
+        const string path = "/_reindex?wait_for_completion=false&refresh=true&slices=auto";
         return (await SendAsync<WireStartedTask>(new(HttpMethod.Post, path, MayRepeat: false) { Body = Json(body) }, cancellation)).Task;
     }
 
