@@ -25,6 +25,16 @@ sts=${AWS_ENDPOINT_URL_STS:-${AWS_ENDPOINT_URL:-https://sts${AWS_REGION:+.$AWS_R
 answer=$(printf %s "$token" | curl --silent --show-error "${sts%/}/" --data-urlencode WebIdentityToken@- --data-urlencode "RoleArn=$ROLE_ARN" \
   --data "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleSessionName=explain-trust&DurationSeconds=$seconds")
 message=$(sed -n 's:.*<Message>\(.*\)</Message>.*:\1:p' <<<"$answer")
+
+payload=$(cut -d. -f2 <<<"$token" | tr '_-' '/+')
+while [ $((${#payload} % 4)) -ne 0 ]; do payload="$payload="; done
+claims=$(base64 -d <<<"$payload")
+
+issuer=$(jq -r .iss <<<"$claims")
+if [ -n "$message" ] && [ "$issuer" != https://token.actions.githubusercontent.com ]; then
+  say "AWS refuses $ROLE_ARN" "AWS says: $message. The job's token comes from $issuer, but Quorum's roles trust only https://token.actions.githubusercontent.com. GitHub Enterprise Server and an enterprise's custom issuer do not work. Ask the enterprise's owner for the default issuer, or deploy from your own machine."
+fi
+
 case $message in
   '') say "$ROLE_ARN can be assumed now" "The first attempt to assume the role failed. Run the job again; a new role or OIDC provider takes a while to propagate." ;;
   *MaxSessionDuration*) say "AWS refuses $ROLE_ARN" "AWS says: $message The job asks for $seconds seconds. Run ./build.sh ProvisionInfra once with your own AWS credentials to set the role's maximum session duration." ;;
@@ -32,14 +42,13 @@ case $message in
   *) say "AWS refuses $ROLE_ARN" "AWS says: $message. The account needs an OIDC provider for https://token.actions.githubusercontent.com with the audience sts.amazonaws.com (./build.sh Docs getting-to-aws)." ;;
 esac
 
-payload=$(cut -d. -f2 <<<"$token" | tr '_-' '/+')
-while [ $((${#payload} % 4)) -ne 0 ]; do payload="$payload="; done
-claims=$(base64 -d <<<"$payload")
-
 subject=$(jq -r .sub <<<"$claims")
 name=$(jq -r .repository <<<"$claims")
 ids=$(jq -r '"\(.repository_owner)@\(.repository_owner_id)/\(.repository | split("/")[1])@\(.repository_id)"' <<<"$claims")
 rest=${subject#repo:*:}
+if [[ $subject != "repo:$name:$rest" && $subject != "repo:$ids:$rest" || ! $rest =~ ^((environment|ref):[^:]+|pull_request)$ ]]; then
+  say "AWS refuses $ROLE_ARN" "AWS says: $message. The job's subject is '$subject', which comes from a custom template of the organisation or the repository. Quorum's roles trust only GitHub's default subject. An administrator of the repository can restore it for all of the repository's workflows: gh api --method PUT repos/$name/actions/oidc/customization/sub -F use_default=true"
+fi
 case $subject in
   *@*) form='the immutable form' ;;
   *) form='the old form, by names only' ;;

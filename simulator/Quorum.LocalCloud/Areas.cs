@@ -26,6 +26,7 @@ internal static class Areas
         Network.PublishedPort.Map(app, world);
         Ec2.Ec2Area.Map(world, operations);
         Ec2.ScheduledEvents.Map(app, world, operations);
+        Ec2.ServiceQuotas.Map(app, world, operations);
         Ec2.AutoScalingArea.Map(world, operations);
         Apply.LookupArea.Map(world, operations);
         Apply.GroupArea.Map(world, operations);

@@ -3,7 +3,8 @@ namespace Quorum.Foundation;
 /// <summary>Tells a user how to get AWS credentials that renew themselves, so that a long run can finish.</summary>
 internal static class CredentialAdvice
 {
-    private const string Profile = "quorum";
+    /// <summary>The CLI refuses to log in to a profile that has keys, as <c>default</c> may, or a credential process.</summary>
+    private const string Profile = "quorum", LoginProfile = "quorum-login";
 
     private static readonly string[] ExportedVariables =
         ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", RunDeadline.CredentialExpiryVariable];
@@ -11,19 +12,19 @@ internal static class CredentialAdvice
     /// <summary>
     /// The SDK cannot use the session of <c>aws login</c> itself, but it can ask the AWS CLI for that session's credentials.
     /// </summary>
-    public static Remedy ForAwsLogin => $"after {Login}, add a profile that renews itself: {AddProfile.Then(SetRegion)}\n"
+    public static Remedy ForAwsLogin => $"with AWS CLI 2.32.0 or newer and a user with console access, run {Login}\n"
+        + $"after that login, add a profile that renews itself: {AddProfile.Then(SetRegion)}\n"
         + $"then select that profile: {SelectProfile}";
-
-    /// <summary>The CLI refuses to log in to a profile with a credential process, so the command must name the other profile.</summary>
-    public static ShellCommand Login => ShellCommand.Of($"aws login --profile default --region {Region}");
 
     /// <summary>Exported credentials take precedence over every profile, so they must be unset first.</summary>
     public static Remedy ForExportedCredentials => $"exported credentials hide your AWS profile, so unset them: {UnsetVariables}";
 
     private static string Region => Invocation.Current?.Region ?? "REGION";
 
+    private static ShellCommand Login => ShellCommand.Of($"aws login --profile {LoginProfile} --region {Region}");
+
     // A session can be renewed only in the region of its login. Without --region, an older CLI would take Pulumi's AWS_REGION.
-    private static ShellCommand Export => ShellCommand.Of($"aws configure export-credentials --profile default --region {Region}");
+    private static ShellCommand Export => ShellCommand.Of($"aws configure export-credentials --profile {LoginProfile} --region {Region}");
 
     private static ShellCommand SetRegion => ShellCommand.Of($"aws configure set region {Region} --profile {Profile}");
 

@@ -244,6 +244,9 @@ public sealed partial record InfraConfig
     [Range(1, 3650)]
     public int SnapshotVersionDays { get; init; } = 30;
 
+    [Option("sets the snapshot bucket's public access block; if `false`, the block stays as it is", OmitIfDefault = true)]
+    internal bool ManagePublicAccessBlock { get; init; } = true;
+
     [Option(
         "up to two S3 buckets or folders (`my-backups/prod`), in any region, from which the nodes may read snapshots for a "
             + "[restore](../guides/restore.md) or a [migration](../guides/move-in.md)",

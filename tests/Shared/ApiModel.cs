@@ -4,6 +4,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Compression;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -60,8 +61,12 @@ internal sealed class ApiModel(JsonNode model)
         ValueType => JsonSerializer.SerializeToNode(value),
         IDictionary map => Members(map.Keys.Cast<string>().Select(key => (key, map[key]))),
         IList list => new JsonArray([.. list.Cast<object>().Select(Json)]),
-        _ => Members(value.GetType().GetProperties().Select(property => (property.Name, property.GetValue(value)))),
+        _ => Members(value.GetType().GetProperties().Select(property => (MemberName(property), property.GetValue(value)))),
     };
+
+    /// <summary>The SDK for S3 has its own name for the model's member <c>Bucket</c>.</summary>
+    private static string MemberName(PropertyInfo property) =>
+        property is { Name: "BucketName", DeclaringType.Namespace: "Amazon.S3.Model" } ? "Bucket" : property.Name;
 
     private static JsonObject Members(IEnumerable<(string Name, object? Value)> members) =>
         new(members.Where(each => each.Value is not null).Select(each => KeyValuePair.Create(each.Name, Json(each.Value))));

@@ -15,7 +15,8 @@ internal static class BucketArea
 
     public static void Map(World world, AwsOperations operations)
     {
-        var setup = new BucketSetupCalls(world.Get<DirectResources>());
+        var resources = world.Get<DirectResources>();
+        var setup = new BucketSetupCalls(resources);
         operations.AddService(RestCall.S3, "s3", BucketSetupCalls.RightsOf);
         setup.Map(operations);
         operations.Add(RestCall.S3, "ListObjectVersions", call =>
@@ -26,9 +27,24 @@ internal static class BucketArea
         });
         operations.Add(RestCall.S3, "DeleteObjects", Delete);
 
-        // The embedded AWS rejects unsigned requests, so public access to every bucket is already blocked.
+        // The block is only recorded, because the embedded AWS rejects unsigned requests anyway.
+        operations.Add(RestCall.S3, "GetPublicAccessBlock", call => BlockOf(resources, NameOf(call)));
         operations.Add(RestCall.S3, "PutPublicAccessBlock", call =>
-            new XElement("Bucket", IsOfAStack(call) ? BucketOf(call) : setup.BucketOf(call).Name));
+        {
+            var settings = XElement.Parse(call.Required(RestCall.BodyField)).Elements().Where(setting => setting.Value == "true");
+            resources.SetPublicAccessBlock(NameOf(call), [.. settings.Select(setting => setting.Name.LocalName)]);
+            return Array.Empty<byte>();
+        });
+
+        string NameOf(AwsRequest call) => IsOfAStack(call) ? BucketOf(call) : setup.BucketOf(call).Name;
+    }
+
+    private static XElement BlockOf(DirectResources resources, string bucket)
+    {
+        var enabled = resources.PublicAccessBlockOf(bucket)
+            ?? throw new AwsException("NoSuchPublicAccessBlockConfiguration", "The bucket has no public access block", NotFound);
+        var settings = DirectResources.BlockSettings.Select(name => new XElement(name, enabled.Contains(name)));
+        return new("PublicAccessBlockConfiguration", settings);
     }
 
     public static IEnumerable<string> KeysOf(World world, string bucket)

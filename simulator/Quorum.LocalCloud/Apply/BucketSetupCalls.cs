@@ -24,6 +24,7 @@ internal sealed partial class BucketSetupCalls(DirectResources resources)
         return call.Operation switch
         {
             "ListBuckets" => [new("s3:ListAllMyBuckets", Right.Any)],
+            "GetPublicAccessBlock" => [new("s3:GetBucketPublicAccessBlock", arn)],
             "PutPublicAccessBlock" => [new("s3:PutBucketPublicAccessBlock", arn)],
             "CreateBucket" when TagsOf(call).Count > 0 => [new("s3:CreateBucket", arn), new("s3:TagResource", arn)],
             "CreateBucket" or "GetBucketPolicy" or "PutBucketPolicy" or "GetBucketVersioning" or "PutBucketVersioning" =>

@@ -10,6 +10,8 @@ internal sealed class Provider(World world, ResourceStore store)
 {
     public const string CompanyToolTag = "CreatedBy";
 
+    private const string PutBlockAction = "s3:PutBucketPublicAccessBlock";
+
     /// <summary>The names of resources for which every change fails with a quota error. Rehearsals use this to inject faults.</summary>
     public HashSet<string> RefusedResources { get; } = [];
 
@@ -102,6 +104,7 @@ internal sealed class Provider(World world, ResourceStore store)
     {
         store.Remove(resource.Urn);
         if (resource.Type == GraphTopics.TopicType) RemoveSubscriptions(resource);
+        if (resource.Type == ResourceTypes.Bucket) RemoveBlock(resource);
         Effects.Remove(resource);
         if (Successors.Promote(resource) is { } successor) Put(successor);
     }
@@ -113,9 +116,21 @@ internal sealed class Provider(World world, ResourceStore store)
         foreach (var each in all.Where(each => each.Text("topic")?.Split(':')[^1] == topic.AwsName)) store.Remove(each.Urn);
     }
 
+    /// <summary>A public access block that no stack has any more ends with its bucket.</summary>
+    private void RemoveBlock(GraphResource bucket)
+    {
+        var blocks = store.Graph.OfType(ResourceTypes.BucketBlock).Where(block => block.Stack == bucket.Stack).ToList();
+        foreach (var block in blocks.Where(block => block.Text("bucket") == bucket.Id)) store.Remove(block.Urn);
+    }
+
     private void RequireAllowed(string verb, GraphResource resource, IEnumerable<string> problems)
     {
         if (Denied.Denies(verb, resource.Type)) throw new RefusedException(DeniedTypes.ErrorOf(verb, resource.Type));
+
+        // S3 has one permission for setting a block and for deleting it.
+        if (resource.Type == ResourceTypes.BucketBlock && Denied.Actions.Contains(PutBlockAction))
+            throw new RefusedException($"AccessDenied: {DeniedTypes.Reason(PutBlockAction)}");
+
         if (RefusedResources.Contains(resource.Name)) throw new RefusedException("LimitExceeded: the account's quota does not allow it");
         if (problems.ToList() is [_, ..] found) throw new RefusedException(string.Join("; ", found));
     }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Quorum.LocalCloud.Balancer;
 using Quorum.LocalCloud.CloudWatch;
 using Quorum.LocalCloud.Containers;
@@ -21,6 +22,8 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
 {
     private readonly EcsModel _ecs = world.Get<EcsModel>();
 
+    private DirectResources Direct => world.Get<DirectResources>();
+
     public void Put(GraphResource resource)
     {
         switch (resource.Type)
@@ -32,6 +35,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.Volume: PutVolume(resource); break;
             case ResourceTypes.LaunchTemplate: PutTemplate(resource); break;
             case ResourceTypes.Group: PutGroup(resource); break;
+            case ResourceTypes.BucketBlock: Direct.SetPublicAccessBlock(BucketOf(resource), EnabledSettingsOf(resource)); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Put(resource.AwsName, resource.Inputs); break;
         }
         RebuildDerivedState(resource);
@@ -47,6 +51,10 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.Volume when resource.Slot.Length > 0: RemoveVolume(KeyOf(resource)); break;
             case ResourceTypes.LaunchTemplate: inventory.Templates.RemoveAll(each => each.Id == IdOf("lt", resource)); break;
             case ResourceTypes.Group: RemoveGroup(KeyOf(resource)); break;
+            case ResourceTypes.BucketBlock: Direct.SetPublicAccessBlock(BucketOf(resource), enabled: null); break;
+
+            // The next bucket of this name is a new one, and so it is blocked.
+            case ResourceTypes.Bucket: Direct.SetPublicAccessBlock(resource.Text("bucket") ?? "", DirectResources.BlockSettings); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Remove(resource.AwsName); break;
         }
         RebuildDerivedState(resource);
@@ -60,6 +68,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         ResourceTypes.Group => inventory.InstanceOf(KeyOf(resource)) is { } instance
             ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null || IsBootFailing(instance)
             : AvailableSubnetOf(resource) is null || CannotLaunch(resource),
+        ResourceTypes.BucketBlock => Direct.PublicAccessBlockOf(BucketOf(resource))?.Length == EnabledSettingsOf(resource).Length,
         ResourceTypes.Volume => FindUntaggedVolume(resource) is null,
         GraphTopics.SubscriptionType => world.Get<TopicStore>().IsStillSubscribed(GraphTopics.RecipientOf(resource)),
         _ => true,
@@ -82,6 +91,16 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private InventoryVolume? FindUntaggedVolume(GraphResource volume) => volume.Slot.Length == 0
         ? null
         : inventory.Volumes.Find(existing => existing.Group == KeyOf(volume) && !existing.Tags.ContainsKey(GraphResource.SlotTag));
+
+    private string BucketOf(GraphResource block)
+    {
+        var id = block.Text("bucket") ?? "";
+        var bucket = graph.OfType(ResourceTypes.Bucket).FirstOrDefault(each => each.Id == id && each.Stack == block.Stack);
+        return bucket?.Text("bucket") ?? id;
+    }
+
+    private static string[] EnabledSettingsOf(GraphResource block) =>
+        Array.FindAll(DirectResources.BlockSettings, name => block.Text(JsonNamingPolicy.CamelCase.ConvertName(name)) == "true");
 
     private bool IsBootFailing(InventoryInstance instance) => world.Get<SlotBoot>().IsFailing(instance);
 

@@ -8,6 +8,7 @@ internal static class ResourceTypes
     public const string ElasticIp = "aws:ec2/eip:Eip";
     public const string Balancer = "aws:lb/loadBalancer:LoadBalancer";
     public const string Bucket = "aws:s3/bucket:Bucket";
+    public const string BucketBlock = "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock";
     public const string Cluster = "aws:ecs/cluster:Cluster";
     public const string Endpoint = "aws:ec2/vpcEndpoint:VpcEndpoint";
     public const string EndpointService = "aws:ec2/vpcEndpointService:VpcEndpointService";
@@ -66,5 +67,5 @@ internal static class ResourceTypes
     /// type has no unique name.
     /// </summary>
     public static readonly HashSet<string> OverwrittenByCreate =
-        [AlarmStore.Type, Cluster, GraphTopics.TopicType, GraphTopics.SubscriptionType];
+        [AlarmStore.Type, BucketBlock, Cluster, GraphTopics.TopicType, GraphTopics.SubscriptionType];
 }

@@ -131,6 +131,7 @@ internal static class Ec2Area
         instanceLifecycle = i.IsSpot ? "spot" : null,
         privateDnsName = $"ip-{i.Address.Replace('.', '-')}.internal",
         instanceType = i.Type,
+        cpuOptions = CpuOptions(i.Type),
         launchTime = Iso(i.LaunchedAt),
         placement = new { availabilityZone = i.Zone, tenancy = "default" },
         subnetId = i.SubnetId,
@@ -140,6 +141,15 @@ internal static class Ec2Area
             : new { arn = $"arn:aws:iam::{World.Account}:instance-profile/{i.Profile}", id = i.Profile },
         tagSet = Tags(i.AllTags()),
     };
+
+    // A core of Graviton has one thread, and a core of the x86 types has two.
+    private static object? CpuOptions(string type)
+    {
+        if (InstanceCapacity.Of(type) is not { } capacity) return null;
+
+        var threadsPerCore = capacity.Arm ? 1 : 2;
+        return new { coreCount = capacity.Cpu / InstanceCapacity.UnitsPerCpu / threadsPerCore, threadsPerCore };
+    }
 
     private static object Volume(InventoryVolume v, string? holder)
     {

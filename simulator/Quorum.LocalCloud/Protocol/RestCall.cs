@@ -32,7 +32,7 @@ internal static class RestCall
         "POST" when request.Path.Value!.Split('/') is [_, "2013-04-01", "hostedzone", _, "rrset", ..] => "ChangeResourceRecordSets",
         "GET" when request.Query.ContainsKey("versions") => "ListObjectVersions",
         "POST" when request.Query.ContainsKey("delete") => "DeleteObjects",
-        "PUT" when request.Query.ContainsKey("publicAccessBlock") => "PutPublicAccessBlock",
+        "GET" or "PUT" when request.Query.ContainsKey("publicAccessBlock") => $"{VerbOf(request)}PublicAccessBlock",
         "GET" or "PUT" when request.Query.ContainsKey("policy") => $"{VerbOf(request)}BucketPolicy",
         "GET" or "PUT" when request.Query.ContainsKey("versioning") => $"{VerbOf(request)}BucketVersioning",
         "GET" when request.Path == "/" => "ListBuckets",

@@ -8,7 +8,9 @@ namespace Quorum.LocalCloud.Resources;
 /// <param name="Arm">Graviton.</param>
 internal sealed partial record InstanceCapacity(int Cpu, int MemoryMiB, bool Arm)
 {
-    private const int UnitsPerCpu = 1024, MiBPerGiB = 1024;
+    public const int UnitsPerCpu = 1024;
+
+    private const int MiBPerGiB = 1024;
 
     /// <summary>Kernel, page tables and the agent's reserve take the rest.</summary>
     private const double Usable = 0.955;

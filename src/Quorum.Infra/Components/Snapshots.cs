@@ -19,7 +19,7 @@ internal sealed class Snapshots : Part
             Tags = Tags("snapshot-bucket"),
         }, Kept);
 
-        var publicAccessBlock = BlockPublicAccess();
+        var publicAccessBlock = config.ManagePublicAccessBlock ? BlockPublicAccess() : null;
         var versioning = EnableVersioning();
         Encrypt(encryption);
         ExpireLeftovers(versioning);
@@ -30,9 +30,11 @@ internal sealed class Snapshots : Part
     /// <summary>The S3 object that Elasticsearch rewrites after every snapshot. Its age shows how old the last snapshot is.</summary>
     public const string LatestKey = "index.latest";
 
+    public const string BlockName = "snapshot-bucket-closed";
+
     public Bucket Bucket { get; }
 
-    private BucketPublicAccessBlock BlockPublicAccess() => new("snapshot-bucket-closed", new()
+    private BucketPublicAccessBlock BlockPublicAccess() => new(BlockName, new()
     {
         Bucket = Bucket.Id,
         BlockPublicAcls = true,
@@ -93,13 +95,13 @@ internal sealed class Snapshots : Part
         }, After(versioning));
     }
 
-    private void RequireTls(BucketPublicAccessBlock publicAccessBlock)
+    private void RequireTls(BucketPublicAccessBlock? publicAccessBlock)
     {
         _ = new BucketPolicy("snapshot-bucket-policy", new()
         {
             Bucket = Bucket.Id,
             Policy = Bucket.Arn.Apply(TlsOnlyPolicy),
-        }, After(publicAccessBlock));
+        }, publicAccessBlock is null ? Child : After(publicAccessBlock));
     }
 
     internal static string TlsOnlyPolicy(string arn)

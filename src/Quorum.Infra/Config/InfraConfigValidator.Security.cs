@@ -38,6 +38,16 @@ internal static partial class InfraConfigValidator
             $"a key in {config.Region}, because the KMS key must be in the same region as the cluster's volumes");
     }
 
+    private static IEnumerable<Rule> SecretsProvider(InfraConfig config)
+    {
+        const string wrongStart = "awskms://arn:";
+        var url = config.SecretsProvider;
+        yield return new(
+            !url.StartsWith(wrongStart, StringComparison.Ordinal),
+            "secretsProvider", url,
+            $"{url.Replace(wrongStart, "awskms:///arn:")}, with three slashes, because Pulumi would read the ARN as a host and a port");
+    }
+
     /// <summary>No bucket or key can have one of the manual's placeholders in its name, so no existing cluster is refused.</summary>
     private static IEnumerable<Rule> Placeholders(InfraConfig config) =>
         from option in config.ToKeys()

@@ -17,6 +17,7 @@ internal static partial class InfraConfigValidator
         Slots,
         HttpsCertificate,
         KmsKey,
+        SecretsProvider,
         Placeholders,
         RestoreSources,
         Backup,

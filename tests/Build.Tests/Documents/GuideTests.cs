@@ -37,7 +37,7 @@ public sealed partial class GuideTests
         using var desk = await repository.DeskAsync();
         var person = await PrepareAsync(desk, account, registry);
         var (printed, isProtected, pushes) = ("", false, new List<string>());
-        var environments = new List<string>();
+        var environments = repository.Environments;
 
         foreach (var (section, cluster) in new[] { ("Staging", "quorum-staging"), ("Production", "quorum-prod") })
         {
@@ -46,14 +46,17 @@ public sealed partial class GuideTests
             foreach (var step in StepsOf(section)) await FollowAsync(step);
         }
 
-        Assert.Equal(["staging", "staging production"], pushes);
+        Assert.Equal(["", "staging", "staging production"], pushes);
         Assert.True(isProtected);
 
         async Task FollowAsync(string step)
         {
             var block = step.Contains("Paste the block") ? string.Join('\n', Variables().Matches(printed)) : Block().Match(step).Value;
             isProtected |= step.Contains("→ Rulesets");
-            environments.AddRange(NewEnvironment().Matches(step).Select(match => match.Groups[1].Value));
+            if (step.Contains("Put your repository on GitHub")) pushes.Add(await DeployedByAsync(repository));
+            foreach (Match created in NewEnvironment().Matches(step))
+                Assert.True(environments.Add(created.Groups[1].Value), $"GitHub already has this environment: {step}");
+
             if (block == "") return;
 
             Assert.False(isProtected && block.Contains(PushToMain), "the ruleset demands a pull request");
@@ -71,6 +74,7 @@ public sealed partial class GuideTests
         [.. Step().Matches(new Page($"{Guide}#{section}").Text).Select(step => step.Value)];
 
     /// <summary>Gives the desk what the guide's reader has, and returns that person's variables. They hold no credentials.</summary>
+    /// <remarks>The reader's AWS profile <c>default</c> has the keys of another account.</remarks>
     private static async Task<JsonObject> PrepareAsync(PlayedRunner desk, AwsAccount account, BaseRegistry registry)
     {
         var administrator = account.Administrator;
@@ -104,6 +108,8 @@ public sealed partial class GuideTests
             git config "url.$(git config remote.origin.url).insteadOf" https://github.com/octo-org/octo-repo
             git remote set-url origin https://github.com/octo-org/octo-repo
             touch ~/shell
+            mkdir -p ~/.aws
+            printf '[default]\naws_access_key_id = AKIAOFANOLDACCOUNT\naws_secret_access_key = old\n' >~/.aws/credentials
             """, person);
         return person;
     }

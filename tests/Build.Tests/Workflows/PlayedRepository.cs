@@ -65,6 +65,9 @@ internal sealed class PlayedRepository : IDisposable
 
     public JsonObject Secrets { get; } = [];
 
+    /// <summary>The environments that exist. GitHub creates one, without any protection, when a job first names it.</summary>
+    public HashSet<string> Environments { get; } = [];
+
     /// <summary>With a commit of everything that git would take from the checkout that these tests are of.</summary>
     /// <param name="account">Where the build really runs; null: it has a double, which writes down how it is called.</param>
     public static async Task<PlayedRepository> CreateAsync(AwsAccount? account = null)
@@ -266,6 +269,7 @@ internal sealed class PlayedRepository : IDisposable
     private async Task<JsonObject> RunAsync(JsonNode job, JsonNode text, JsonObject context, string name, JsonObject rights)
     {
         var environment = _syntax.Value(GitHubSyntax.Get(text, "environment"), context)?.ToString() ?? "";
+        if (environment != "") Environments.Add(environment);
         context["vars"] = Variables(environment);
         using var runner = new PlayedRunner(Outside, Failing, rights.ContainsKey("id-token"), _account, environment) { CancelAt = CancelAt };
         context["github"]!["workspace"] = runner.Workspace;

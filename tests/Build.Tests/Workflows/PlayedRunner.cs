@@ -174,10 +174,18 @@ internal sealed partial class PlayedRunner(
             """);
 
         // A login has no browser, and its session is in a variable. The real CLI writes the profiles, and reaches nobody.
+        // Like the real login, this one refuses a profile that has other credentials.
         Double("bin/aws", $"""
             case "$1 $2" in
-            'login --profile') [ "$3" = default ] && echo "$5" >"$HOME/login-region" ;;
-            'configure export-credentials') [ "$6" = "$(cat "$HOME/login-region")" ] && echo "$PLAYED_SESSION" ;;
+            'login --profile')
+              for key in aws_access_key_id credential_process; do
+                AWS_CONFIG_FILE="$HOME/.aws/config" AWS_SHARED_CREDENTIALS_FILE="$HOME/.aws/credentials" \
+                  '{ProcessRun.OnPath("aws")}' configure get "$key" --profile "$3" >/dev/null 2>&1 || continue
+                echo "The profile $3 already has credentials." >&2
+                exit 253
+              done
+              echo "$3 $5" >"$HOME/login" ;;
+            'configure export-credentials') [ "$4 $6" = "$(cat "$HOME/login")" ] && echo "$PLAYED_SESSION" ;;
             'configure set') AWS_CONFIG_FILE="$HOME/.aws/config" exec '{ProcessRun.OnPath("aws")}' "$@" ;;
             *) exit 1 ;;
             esac

@@ -10,6 +10,7 @@ namespace Build.Tests.Workflows;
 public sealed class TrustScriptTests
 {
     private const string Role = "arn:aws:iam::123456789012:role/quorum-prod-deploy", NotAuthorized = "Not authorized to perform sts:AssumeRoleWithWebIdentity";
+    private const string Issuer = "https://token.actions.githubusercontent.com";
 
     [Theory]
     [InlineData("repo:octo@11/quorum@22:environment:production", "the immutable form")]
@@ -69,6 +70,33 @@ public sealed class TrustScriptTests
     }
 
     [Theory]
+    [InlineData("repository_owner_id:11:repository_id:22:environment:production")]
+    [InlineData("repo:octo/quorum:environment:production:ref:refs/heads/main")]
+    [InlineData("repo:octo@11/quorum@22")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Subject_OfAnOrganisationsTemplate_IsNamedWithTheCommandThatResetsIt(string subject)
+    {
+        using var folder = new TemporaryFolder();
+        var (run, _, _) = await RunAsync(folder, subject, Role, NotAuthorized);
+
+        Assert.Contains($"'{subject}'", run.Output);
+        Assert.Contains("gh api --method PUT repos/octo/quorum/actions/oidc/customization/sub -F use_default=true", run.Output);
+        Assert.DoesNotContain("gitHubRepository=", run.Output);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Issuer_OfAnEnterprise_IsNamedAndNoProviderIsAdvised()
+    {
+        using var folder = new TemporaryFolder();
+        const string issuer = $"{Issuer}/octo-corp", message = $"No OpenIDConnect provider found in your account for {issuer}";
+        var (run, _, _) = await RunAsync(folder, "repo:octo/quorum:environment:production", Role, message, issuer: issuer);
+
+        Assert.Contains($"The job's token comes from {issuer}", run.Output);
+        Assert.DoesNotContain("needs an OIDC provider", run.Output);
+    }
+
+    [Theory]
     [InlineData("", "No role")]
     [InlineData("quorum-prod-deploy", "No role")]
     public async Task Role_ThatIsNone_IsSaid(string role, string said)
@@ -100,11 +128,12 @@ public sealed class TrustScriptTests
     }
 
     private static async Task<(ProcessResult Run, string? Asked, string Token)> RunAsync(
-        TemporaryFolder folder, string subject, string role, string message, string gitRef = "refs/heads/main")
+        TemporaryFolder folder, string subject, string role, string message, string gitRef = "refs/heads/main", string issuer = Issuer)
     {
         Skip();
         var claims = JsonSerializer.Serialize(new
         {
+            iss = issuer,
             sub = subject,
             @ref = gitRef,
             aud = "sts.amazonaws.com",

@@ -295,9 +295,10 @@ public sealed class PulumiProvisionerTests : PulumiTest
     }
 
     [Theory]
+    [InlineData("operation error S3: PutPublicAccessBlock, api error AccessDenied: Access Denied", "\"managePublicAccessBlock\": false")]
     [InlineData("passphrase must be set with PULUMI_CONFIG_PASSPHRASE", "workflows pass no passphrase")]
     [InlineData("failed to download plugin: aws-7.48.0", "HTTPS_PROXY")]
-    public async Task RunAsync_WithoutAPassphraseOrTheProvider_SaysHowToGetIt(string said, string remedy)
+    public async Task RunAsync_WithAFailureThatHasAKnownRemedy_NamesIt(string said, string remedy)
     {
         pulumi.Answer("preview", FakePulumi.Fail(255, $"error: {said}"));
 

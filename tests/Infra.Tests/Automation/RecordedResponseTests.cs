@@ -330,7 +330,7 @@ public sealed class RecordedResponseTests : PulumiTest
         export["deployment"]!.AsObject().Remove("pending_operations");
         pulumi.State = export.ToJsonString();
         var resources = StateOf(recording).Graph.Resources;
-        RespondToHttp = _ => "";
+        RespondToHttp = _ => "<PublicAccessBlockConfiguration/>";
 
         var outcome = await DestroyAsync();
 
@@ -357,7 +357,8 @@ public sealed class RecordedResponseTests : PulumiTest
         };
 
         await DestroyAsync();
-        Assert.Contains("?publicAccessBlock", Assert.Single(requests));
+        Assert.Equal(["GET", "PUT"], requests.Select(request => request.Split(' ')[0]));
+        Assert.All(requests, request => Assert.Contains("?publicAccessBlock", request));
         Assert.True(PulumiExport.Read(JsonElement.Parse(pulumi.State)).Graph.OfType(AwsTypes.Bucket).Single().Protect);
 
         Assert.Equal("1 resource deleted, 0 kept", (await DestroyAsync("es-a1-data", "snapshot-bucket")).Summary);

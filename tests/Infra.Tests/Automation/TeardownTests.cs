@@ -39,7 +39,8 @@ public sealed class TeardownTests : PulumiTest
         };
 
         Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
-        Assert.Contains(Recorded.Cluster, Assert.Single(requests), StringComparison.Ordinal);
+        Assert.Equal(["GET", "PUT"], requests.Select(request => request.Split(' ')[0]));
+        Assert.All(requests, request => Assert.Contains(Recorded.Cluster, request, StringComparison.Ordinal));
 
         await DestroyAsync("snapshot-bucket");
         Assert.DoesNotContain("prod", WrittenStackRecords[^1], StringComparison.Ordinal);

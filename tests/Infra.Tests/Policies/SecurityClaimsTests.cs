@@ -53,7 +53,7 @@ public sealed class SecurityClaimsTests
         masterVolumeSize=30 natGateways=one interfaceEndpoints=false containerInsights=false loadBalancer=false bastion=false
         logRetentionDays=60 kmsKey=aws permissionsBoundary=off snapshotVersionDays=60 alarmTopicArn= alarmEmails=
         repositoryName=other/elasticsearch createGitHubProvider=false httpsCertificate=/team/https snapshotDays=90 backupDays=90
-        nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}}
+        nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}} managePublicAccessBlock=false
         keptSlots={"leaving":[],"volumes":[],"seeds":["es-a1"],"targets":[],"newProcessor":[]}
         """;
 

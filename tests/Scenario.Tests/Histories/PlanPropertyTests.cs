@@ -21,6 +21,8 @@ public sealed class PlanPropertyTests
     [InlineData("revert ignoreTags")]
     [InlineData("backupBucket")]
     [InlineData("revert snapshotDays")]
+    [InlineData("managePublicAccessBlock")]
+    [InlineData("revert managePublicAccessBlock")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfAnOptionWithAHiddenEffect_IsTheDeployment(string option)
     {

@@ -78,8 +78,8 @@ internal static class MissingAccess
         return Remedy.Join(
         [
             hasExported ? CredentialAdvice.ForExportedCredentials : Remedy.None,
-            $"log in with {ShellCommand.Of("aws sso login")} or {CredentialAdvice.Login}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID",
-            CredentialAdvice.ForAwsLogin,
+            $"log in with {ShellCommand.Of("aws sso login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID",
+            $"or, {CredentialAdvice.ForAwsLogin}",
             $"then: {Advice.Rerun}",
         ]);
     }

@@ -115,14 +115,15 @@ internal sealed class ClusterStack : IDisposable
         await EditStateAsync(new() { Note = note }, cancellation, keepRunRecord: true);
     }
 
-    /// <summary>Removes resources from the Pulumi state but leaves them in the account. The next update creates new ones.</summary>
-    public async Task ForgetAsync(IReadOnlyList<GraphResource> resources, CancellationToken cancellation)
+    /// <summary>Removes resources from the Pulumi state but leaves them in the account.</summary>
+    /// <param name="state">What the log says of each resource, followed by the <paramref name="detail"/>.</param>
+    public async Task ForgetAsync(IReadOnlyList<GraphResource> resources, string state, string detail, CancellationToken cancellation)
     {
         if (resources.Count == 0) return;
 
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
         await EditStateAsync(new() { ToForget = [.. resources.Select(resource => resource.Urn)] }, cancellation);
-        foreach (var resource in resources) Log.Report(resource.Name, "will be recreated", "the previous resource is kept");
+        foreach (var resource in resources) Log.Report(resource.Name, state, detail);
     }
 
     /// <param name="keepRunRecord">True if a refresh must follow this edit. SSM then still lists the edit as unfinished, so that the next

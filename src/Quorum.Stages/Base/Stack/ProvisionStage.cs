@@ -58,8 +58,9 @@ internal sealed class ProvisionStage(IClock? clock = null, PlanCheck? check = nu
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, canWrite: true, progress, cancellation);
         await stack.RepairAsync(cancellation);
-        if (ReplacedVolumeFinder is not null)
-            await stack.ForgetAsync(await ReplacedVolumeFinder.FindInAsync(stack.State.Graph, cancellation), cancellation);
+        var replaced = ReplacedVolumeFinder is null ? [] : await ReplacedVolumeFinder.FindInAsync(stack.State.Graph, cancellation);
+        await stack.ForgetAsync(replaced, "will be recreated", "the previous resource is kept", cancellation);
+        await stack.ForgetAsync(UnmanagedBlock.In(stack.State.Graph, settings.Infra), "forgotten", UnmanagedBlock.Effect, cancellation);
 
         settings = await SettingsWithKeptSlotsAsync(stack, cancellation);
         await RequireCompatibleAccountAsync(stack, progress, cancellation);
@@ -205,6 +206,12 @@ internal sealed class ProvisionStage(IClock? clock = null, PlanCheck? check = nu
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var previousSubnets = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
         var plan = await PreviewOnlyAsync(stack, previousSubnets.PreviewSettings.StackConfig(), progress, cancellation);
+        foreach (var block in UnmanagedBlock.In(stack.State.Graph, settings.Infra))
+        {
+            var warning = $"{block.Name} would be forgotten: it leaves the stack, and {UnmanagedBlock.Effect}";
+            plan = plan.Without([block.Urn]) with { ChangesState = true, Warnings = [.. plan.Warnings, warning] };
+        }
+
         if (readsAccount) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
 
         var volumesToAdopt = readsAccount ? await VolumesToAdoptAsync(stack, plan, cancellation) : [];

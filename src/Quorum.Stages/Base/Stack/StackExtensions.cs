@@ -15,8 +15,12 @@ internal static class StackExtensions
         /// The checker that verifies that the cluster can work with a VPC, KMS key or AMI that the user supplies. A local cluster has no
         /// such checker, so the property is then null.
         /// </summary>
-        public AccountCompatibility? Compatibility =>
-            context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
+        public AccountCompatibility? Compatibility => context.Settings.Cloud == CloudKind.Aws
+            ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms)
+            {
+                Quota = new(context.Settings.Infra, context.Aws.Ec2, context.Aws.SigningClient),
+            }
+            : null;
 
         public StackClients StackClients() => Quorum.Base.Stack.StackClients.Of(context.Aws) with
         {

@@ -144,9 +144,9 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> d
     /// </summary>
     private async Task<bool> RestoreProtectionAsync(List<GraphResource> kept, CancellationToken cancellation)
     {
-        var hasAccessBlock = kept.Exists(resource => resource is { Type: AwsTypes.PublicAccessBlock, Name: $"{SnapshotBucket}-closed" });
-        if (!hasAccessBlock && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
-            await CallBucketAsync(bucket, "made private", "s3:PutBucketPublicAccessBlock", s3 => s3.BlockPublicAccessAsync(cancellation));
+        var lacksAccessBlock = Settings.Infra.ManagePublicAccessBlock && !kept.Exists(UnmanagedBlock.IsBlock);
+        if (lacksAccessBlock && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
+            await CallBucketAsync(bucket, "made private", S3Bucket.BlockPermissions, s3 => s3.BlockPublicAccessAsync(cancellation));
 
         var unprotectedUrns = kept
             .Where(resource => resource is { Type: AwsTypes.Volume or AwsTypes.Bucket or AwsTypes.Key, Custom: true, Protect: false })

@@ -23,33 +23,57 @@ internal sealed record BootstrapCommand(string? Confirm) : Command
         if (!IsOnlyTarget) throw new InputException([new("Target", Name, "expected no other target, which would miss the new values")]);
     }
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => SetUpAsync(run, write: false);
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => SetUpAsync(run, run.Settings, write: false);
 
-    public override Task<StageOutcome> RunAsync(CommandRun run) => SetUpAsync(run, write: true);
+    public override Task<StageOutcome> RunAsync(CommandRun run) => SetUpAsync(run, run.Settings, write: true);
 
-    private async Task<StageOutcome> SetUpAsync(CommandRun run, bool write)
+    /// <param name="confirmed">The plan that the user has just confirmed at the prompt.</param>
+    private async Task<StageOutcome> SetUpAsync(CommandRun run, QuorumSettings given, bool write, SetupPlan? confirmed = null)
     {
-        if (run.Settings.Cloud == CloudKind.Local)
+        if (given.Cloud == CloudKind.Local)
             return StageOutcome.Unchanged(Name, "the embedded AWS needs no setup; to set an account up, name its profile with --profile");
 
-        var profile = new ProfileFile(run.Settings.Root, run.Settings.Profile);
-        RequireAgreementWith(profile, run.Settings);
+        var profile = new ProfileFile(given.Root, given.Profile);
+        RequireAgreementWith(profile, given);
         await RequireNoClusterInProfilesRegionAsync(run, profile);
-        var (settings, caller) = await IdentifyAsync(run);
+        var (settings, caller) = await IdentifyAsync(run, given);
         if (await ClusterExistsAsync(run.Context, run.Cancellation)) return await new GitHubVariables(run, settings.Infra).PrintAsync();
 
-        run.Output.Say($"Account {settings.AccountId}, region {settings.Region}, as {caller}");
-        var steps = await new SetupPlanner(run, settings, profile).PlanAsync();
-        if (steps.Count == 0) return StageOutcome.Unchanged(Name, "the account and the profile are ready").Advising(Advice.Deploy);
+        if (confirmed is null) run.Output.Say($"Account {settings.AccountId}, region {settings.Region}, as {caller}");
+        var plan = await new SetupPlanner(run, settings, profile).PlanAsync();
+        var summary = plan.Warnings is []
+            ? "the account and the profile are ready"
+            : $"the profile is filled in, with {Words.Count(plan.Warnings.Count, "warning")}";
+        if (plan.Steps is []) return StageOutcome.Unchanged(Name, summary).Warn(plan.Warnings).Advising(Advice.Deploy);
 
-        foreach (var step in steps) run.Output.Say($"  + {step.Description}");
-        if (!write) return StageOutcome.Planned(Name, $"would make {Words.Count(steps.Count, "change")}");
+        if (confirmed?.Descriptions.SequenceEqual(plan.Descriptions) != true)
+        {
+            if (confirmed is not null) run.Output.Say("The account or the files have changed in the meantime. These changes remain:");
+            foreach (var description in plan.Descriptions) run.Output.Say($"  + {description}");
+            if (!write) return StageOutcome.Planned(Name, $"would make {Words.Count(plan.Steps.Count, "change")}").Warn(plan.Warnings);
 
-        if (!settings.Consent.Confirms(Confirm ?? run.Output.Ask($"Type {settings.ClusterName} to confirm: ")))
-            throw new StageException("Nothing was changed: confirm with the cluster's name.", settings.Consent.CommandWithConfirm);
+            if (!settings.Consent.Confirms(Confirm ?? run.Output.Ask($"Type {settings.ClusterName} to confirm: ")))
+                throw new StageException("Nothing was changed: confirm with the cluster's name.", settings.Consent.CommandWithConfirm);
 
-        foreach (var step in steps) await step.Run();
-        return StageOutcome.Changed(Name, "the account and the profile are ready").Advising(Advice.Plan).Advising(Advice.Deploy);
+            // The answer may have taken long, so the plan is made again.
+            if (Confirm is null) return await SetUpAsync(run, ReadAgain(run), write, plan);
+        }
+
+        foreach (var step in plan.Steps) await step.Run();
+        return StageOutcome.Changed(Name, summary).Warn(plan.Warnings).Advising(Advice.Plan).Advising(Advice.Deploy);
+    }
+
+    /// <summary>Discards what the run has read from AWS, and returns the settings that the files give now.</summary>
+    private static QuorumSettings ReadAgain(CommandRun run)
+    {
+        run.Context.Facts.Discard();
+        var before = run.Settings;
+        var now = before.Origin!.WithFiles(path => File.Exists(path) ? File.ReadAllText(path) : null, ignoresOverrides: false);
+        if (now is not null && (now.Cloud, now.ClusterName, now.Region) == (before.Cloud, before.ClusterName, before.Region)) return now;
+
+        throw new StageException(
+            $"Nothing was changed: after an edit, {ParameterFile.For(before.Profile)} is invalid or describes another cluster.",
+            Advice.Rerun);
     }
 
     /// <summary>Otherwise Bootstrap would look for one cluster, and fill in the profile of another.</summary>
@@ -69,13 +93,13 @@ internal sealed record BootstrapCommand(string? Confirm) : Command
     }
 
     /// <returns>The settings, with the credentials' account if they name none, and the caller's ARN.</returns>
-    private static async Task<(QuorumSettings, string?)> IdentifyAsync(CommandRun run)
+    private static async Task<(QuorumSettings, string?)> IdentifyAsync(CommandRun run, QuorumSettings given)
     {
-        var facts = await VerifyReader.ReadCallerAsync(run.Context.Aws, run.Settings, run.Cancellation);
+        var facts = await VerifyReader.ReadCallerAsync(run.Context.Aws, given, run.Cancellation);
         if (facts.AccountId == "") facts = facts with { AccountId = facts.Caller.Value ?? "" };
         if (Preflight.Run(facts, Preflight.BeforeTheFirstChange, skipped: []).Refusal is { } refusal) throw refusal.ToException();
 
-        return (run.Settings with { AccountId = facts.AccountId }, facts.CallerArn);
+        return (given with { AccountId = facts.AccountId }, facts.CallerArn);
     }
 
     /// <summary>A profile that names its account may have deployed to the region that it inherits, and must keep pointing there.</summary>

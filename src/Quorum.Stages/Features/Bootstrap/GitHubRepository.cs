@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Base.Clients.Git;
 using Quorum.Base.Input.Settings;
-using Quorum.Base.Running;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Bootstrap;
@@ -13,23 +12,45 @@ namespace Quorum.Features.Bootstrap;
 internal static partial class GitHubRepository
 {
     /// <returns>The value for <c>gitHubRepository</c>, or an empty string after a warning.</returns>
-    public static string Of(QuorumSettings settings, IOutput output)
+    public static string Of(QuorumSettings settings, List<Problem> warnings)
     {
         if (settings.Infra.GitHubRepository != "") return settings.Infra.GitHubRepository;
 
-        // Left to itself, gh would choose the upstream of a fork. Without the right to push, origin is somebody else's repository too.
-        var origin = GitHubUrl().Match(GitProgram.Read(settings.Root, "config", "remote.origin.url") ?? "");
-        if (origin.Success && Ask($"repos/{origin.Groups["name"]}", output) is { } found && (bool?)found["permissions"]?["push"] == true)
-            return $"{found["owner"]?["login"]}@{found["owner"]?["id"]}/{found["name"]}@{found["id"]}";
+        // Left to itself, gh would choose the upstream of a fork. The URL is never shown, because it may hold a token.
+        var url = GitProgram.Read(settings.Root, "config", "remote.origin.url");
+        var origin = RepositoryUrl().Match(url ?? "");
+        var (host, name) = (origin.Groups["host"].Value, origin.Groups["name"].Value);
+        if (!origin.Success)
+            return Unset(
+                url is null ? "this folder has no remote origin" : "its remote origin is no repository on github.com",
+                $"put the repository on GitHub ({Advice.Docs("your-repository")}), then run Bootstrap again");
+        if (host is not ("github.com" or "ssh.github.com"))
+            return Unset(
+                $"the remote origin is on {host}, and not on github.com",
+                $"if {host} is an ssh alias for github.com, set gitHubRepository to {name.Replace("/", "@OWNER-ID/")}@ID in InfraOptions, "
+                    + $"with the ids from {ShellCommand.Of($"gh api repos/{name}").With("--jq", "[.owner.id,.id]")}\n"
+                    + $"GitHub Enterprise Server and other hosts cannot deploy, so there you must deploy from your own machine");
 
-        output.Say(
-            "Warning: gitHubRepository stays unset, so GitHub cannot deploy. It needs a remote origin on github.com that you may push to, "
-                + $"and a login with {ShellCommand.Of("gh auth login")}. To add it, run Bootstrap again before the first Deploy.");
-        return "";
+        var (found, failure) = Ask($"repos/{name}");
+        if (found is null)
+            return Unset(
+                $"gh could not read {name} ({failure})",
+                $"log in with {ShellCommand.Of("gh auth login")}, then run Bootstrap again");
+
+        // Without the right to push, origin is somebody else's repository.
+        return (bool?)found["permissions"]?["push"] == true
+            ? $"{found["owner"]?["login"]}@{found["owner"]?["id"]}/{found["name"]}@{found["id"]}"
+            : Unset($"gh's user may not push to {name}", "point origin at your own repository, then run Bootstrap again");
+
+        string Unset(string why, Remedy remedy)
+        {
+            warnings.Add(Problem.Warning($"GitHub cannot deploy unless gitHubRepository is set before the first Deploy: {why}", remedy));
+            return "";
+        }
     }
 
-    /// <returns>Null if gh is not installed, or if it fails. Its reason is then shown.</returns>
-    private static JsonNode? Ask(string path, IOutput output)
+    /// <returns>GitHub's answer, or else why there is none.</returns>
+    private static (JsonNode? Answer, string Failure) Ask(string path)
     {
         var start = new ProcessStartInfo("gh", ["api", path, "--hostname", "github.com"])
         {
@@ -42,17 +63,15 @@ internal static partial class GitHubRepository
         try
         {
             var gh = Process.RunAndCaptureText(start);
-            if (gh.ExitStatus.ExitCode == 0) return JsonNode.Parse(gh.StandardOutput);
-
-            if (gh.StandardError.Trim() is [_, ..] reason) output.Say(reason);
-            return null;
+            var answer = gh.ExitStatus.ExitCode == 0 ? JsonNode.Parse(gh.StandardOutput) : null;
+            return (answer, gh.StandardError.Trim().ReplaceLineEndings(" "));
         }
         catch (Win32Exception)
         {
-            return null;
+            return (null, "it is not installed");
         }
     }
 
-    [GeneratedRegex(@"^(\w+://)?([^@/]+@)?(ssh\.)?github\.com(:\d+/|[:/])(?<name>[\w-]+/[\w.-]+?)(\.git)?/?\z")]
-    private static partial Regex GitHubUrl();
+    [GeneratedRegex(@"^(\w+://)?([^@/]+@)?(?<host>\w[\w.-]*)(:\d+/|[:/])(?<name>[\w-]+/[\w.-]+?)(\.git)?/?\z")]
+    private static partial Regex RepositoryUrl();
 }

@@ -44,7 +44,8 @@ internal sealed class StateKey(IAmazonKeyManagementService kms, InfraConfig conf
     {
         var request = new CreateKeyRequest { Description = Description };
         if (config.Tags.Count > 0) request.Tags = [.. config.Tags.Select(tag => new Tag { TagKey = tag.Key, TagValue = tag.Value })];
-        var created = await SendAsync("kms:CreateKey", () => kms.CreateKeyAsync(request, cancellation), cancellation);
+        var permissions = config.Tags.Count > 0 ? "kms:CreateKey, kms:TagResource" : "kms:CreateKey";
+        var created = await SendAsync(permissions, () => kms.CreateKeyAsync(request, cancellation), cancellation);
         return created!.KeyMetadata.KeyId;
     }
 

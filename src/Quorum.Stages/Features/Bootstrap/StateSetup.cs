@@ -13,7 +13,9 @@ internal sealed class StateSetup(CommandRun run, QuorumSettings settings, Profil
 {
     public const string Backend = "stateBackend", Provider = "secretsProvider";
 
-    private readonly StateBucket _bucket = new(run.Context.Aws.S3(), settings.Infra, run.Cancellation);
+    private readonly StateBucket _bucket =
+        new(run.Context.Aws.S3(), settings.Infra, run.Context.GetOrCreate(() => new StateBucket.Suffix()), run.Cancellation);
+
     private readonly StateKey _key = new(run.Context.Aws.Kms(), settings.Infra, run.Context.Clock, run.Cancellation);
 
     /// <summary>Refuses a profile whose bucket or key is in another region or account, without contacting either.</summary>
@@ -33,12 +35,16 @@ internal sealed class StateSetup(CommandRun run, QuorumSettings settings, Profil
     }
 
     /// <returns>The value for <c>stateBackend</c>.</returns>
-    public async Task<string> PlanBackendAsync(List<SetupStep> steps)
+    public async Task<string> PlanBackendAsync(SetupPlan plan)
     {
-        if (settings.Infra.StateBackend != "") return settings.Infra.StateBackend;
+        var own = settings.Infra.StateBackend;
+        var named = own == "" ? await OfOtherProfileAsync(Backend) : own;
+        var isInS3 = named?.StartsWith("s3://", StringComparison.Ordinal) == true;
+        if (isInS3 && await _bucket.CheckVersionsAsync(BucketOf(named!)) is { } warning) plan.Warnings.Add(warning);
+        if (own != "") return own;
 
         // Stacks are named after profiles, which other repositories have too. A cluster's name is unique in its account and region.
-        var bucket = await OfOtherProfileAsync(Backend) is { } url ? BucketOf(url) : await _bucket.PlanAsync(steps);
+        var bucket = named is null ? await _bucket.PlanAsync(plan.Steps) : BucketOf(named);
         return $"s3://{bucket}/{settings.ClusterName}?region={settings.Region}";
     }
 

@@ -1,3 +1,4 @@
+using Quorum.Base.Clients.Aws;
 using Quorum.Base.Running;
 using Quorum.Features.Alarms;
 using Quorum.Foundation;
@@ -13,9 +14,6 @@ internal static class VerifyChecks
 
     /// <summary>From August 2024. Older agents do not support task roles with host networking and IMDSv2 alone.</summary>
     private static readonly Version LeastAgent = new(1, 86);
-
-    /// <summary>Service Quotas' code of "Running On-Demand Standard (A, C, D, H, I, M, R, T, Z) instances", counted in vCPU.</summary>
-    private const string StandardInstances = "L-1216C47A";
 
     public static IReadOnlyList<VerifyCheck> All =>
     [
@@ -175,6 +173,9 @@ internal static class VerifyChecks
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),
+        new("private-bucket", Cluster,
+            "Have an administrator turn on \"Block all public access\" under the bucket's permissions in the S3 console",
+            facts => facts.PublicAccessBlock.Judge(Pass)),
         new("backup-bucket", Cluster,
             $"If versioning is off, turn it on. If access is denied, have the bucket's owner add the statements in "
                 + $"artifacts/{BackupCheck.BucketPolicyFile} to the bucket policy ({Advice.Docs("backups")})",
@@ -220,6 +221,7 @@ internal static class VerifyChecks
         return Skip(
             $"{string.Join(", ", missing.Select(slot => slot.Name))} {(missing.Count == 1 ? "has" : "have")} no running instance; {cpus} "
                 + "more vCPUs are needed. Quorum does not check whether your EC2 quota allows that. To see the quota, run "
-                + ShellCommand.Of($"aws service-quotas get-service-quota --service-code ec2 --quota-code {StandardInstances}"));
+                + ShellCommand.Of("aws service-quotas get-service-quota --service-code ec2")
+                    .With("--quota-code", MissingInstance.StandardInstancesQuotaCode));
     }
 }

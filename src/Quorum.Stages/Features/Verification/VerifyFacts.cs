@@ -56,6 +56,8 @@ internal sealed record VerifyFacts
 
     internal Reading<string> AnonymousAccess { get; init; } = NotAsked;
 
+    internal Reading<string> PublicAccessBlock { get; init; } = NotAsked;
+
     internal Reading<string> BackupBucket { get; init; } = NotAsked;
 
     internal Reading<AlarmRecipients> AlarmMails { get; init; } = NotAsked;

@@ -28,7 +28,8 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var finalSettings = FinalSettings();
         var infra = await InfraPlan.MakeAsync(finalSettings, cancellation, _earlier.Graph.GetRawText());
         infra = await checkout.WithPricesAsync(infra, "--since does not query AWS", cancellation);
-        var stack = BalancerGuard.WithReplacement(StackPlan.Between(before.Graph, infra.Graph), before.Graph, finalSettings.Infra);
+        var steps = StackPlan.Between(UnmanagedBlock.RemoveFrom(before.Graph, settings.Infra), infra.Graph);
+        var stack = BalancerGuard.WithReplacement(steps, before.Graph, finalSettings.Infra);
 
         var tag = await checkout.Image.TagAsync(cancellation);
         var currentPlan = await checkout.ToSavedPlanAsync(tag, infra, cancellation);

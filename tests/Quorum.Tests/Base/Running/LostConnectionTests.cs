@@ -125,7 +125,8 @@ public sealed class LostConnectionTests
 
         Assert.Equal(3, commands.Count);
         Assert.All(commands, command => Assert.Contains(command, remedy, StringComparison.Ordinal));
-        Assert.DoesNotMatch("aws login(?! --profile default)", remedy);
+        Assert.DoesNotMatch("aws login(?! --profile quorum-login)", remedy);
+        Assert.All([guide, remedy], text => Assert.Matches("(?s)CLI 2.32.0.*console access", text));
     }
 
     [Theory]

@@ -34,6 +34,7 @@ public sealed class VerifyCheckTests
         Upgrade = "8.16.6 → 8.17.2",
         Repositories = Reading.List("quorum"),
         AnonymousAccess = AnonymousAccess.Judge(["none", "monitor", "read_ilm", "read", "view_index_metadata", "cluster:monitor/health"]),
+        PublicAccessBlock = "q-snapshots blocks public access",
         BackupBucket = "acme-backups keeps the versions of deleted files",
         AlarmMails = new AlarmRecipients(["Ann@example.org"], [new("ann@example.org", true), new("gone@example.org", false)]),
     };
@@ -58,6 +59,8 @@ public sealed class VerifyCheckTests
             f => f with { AnonymousAccess = AnonymousAccess.Judge(["read", "create_doc"]) }),
         new("an anonymous role with an action that writes", "anonymous-access", "indices:data/write/bulk, indices:data/*",
             f => f with { AnonymousAccess = AnonymousAccess.Judge(["indices:data/read/*", "indices:data/write/bulk", "indices:data/*"]) }),
+        new("a snapshot bucket whose block was lifted", "private-bucket", "does not block",
+            f => f with { PublicAccessBlock = new Failed("q-snapshots does not block all public access") }),
         new("a backup bucket without versions", "backup-bucket", "versioning is off",
             f => f with { BackupBucket = new Failed("versioning is off in acme-backups") }),
         new("the root user", "not-root", "root user", f => f with { CallerArn = "arn:aws:iam::000000000000:root" }),

@@ -203,6 +203,8 @@ public sealed class AccountSetupTests : BootstrapScenario
         Assert.Equal(expected, Option("gitHubRepository"));
         Assert.Equal(expected == "", run.Output.Contains("GitHub cannot deploy"));
         Assert.Equal(exitCode != 0, run.Output.Contains("gh: Bad credentials"));
+        Assert.Equal(exitCode != 0, run.Output.Contains("gh auth login"));
+        Assert.Equal(mayPush == "false", run.Output.Contains("may not push to octo-org/octo-repo"));
 
         void Respond(StubCall call)
         {
@@ -210,6 +212,24 @@ public sealed class AccountSetupTests : BootstrapScenario
             call.Print(Repository.Replace("true", mayPush));
             if (exitCode != 0) call.Fail(exitCode, "gh: Bad credentials");
         }
+    }
+
+    [Theory]
+    [InlineData("git@github-work:octo-org/octo-repo.git", "is on github-work.*ssh alias.*octo-org@OWNER-ID/octo-repo@ID")]
+    [InlineData("ssh://git@work:2222/octo-org/octo-repo", "is on work,.*gh api repos/octo-org/octo-repo ")]
+    [InlineData("https://me:token@git.example.org/octo-org/octo-repo", "is on git.example.org.*Enterprise Server")]
+    [InlineData("../elsewhere.git", "origin is no repository on github.com")]
+    [InlineData(null, "has no remote origin")]
+    public async Task Origin_ThatIsNotOnGitHubCom_IsNamedWithTheWayForward(string? origin, string expected)
+    {
+        await OpenAccountAsync();
+        ProcessRun.Must("git", "init", "--quiet", Lab.Root);
+        if (origin is not null) ProcessRun.Must("git", "-C", Lab.Root, "remote", "add", "origin", origin);
+
+        var output = (await Lab.MustAsync(Confirmed)).Output;
+
+        Assert.Matches($"(?s){expected}", output);
+        Assert.DoesNotMatch("gh auth login|token", output);
     }
 
     [Fact]

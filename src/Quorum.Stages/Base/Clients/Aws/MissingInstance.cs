@@ -12,7 +12,7 @@ namespace Quorum.Base.Clients.Aws;
 internal sealed record MissingInstance(string Name, ScalingActivity? Activity, string Why)
 {
     /// <summary>The Service Quotas code for "Running On-Demand Standard instances".</summary>
-    private const string StandardInstancesQuotaCode = "L-1216C47A";
+    public const string StandardInstancesQuotaCode = "L-1216C47A";
 
     /// <summary>Phrases in EC2's errors when an instance type is temporarily or permanently unavailable in a zone.</summary>
     private static readonly string[] NoCapacityPhrases = ["do not have sufficient", "is not supported in"];

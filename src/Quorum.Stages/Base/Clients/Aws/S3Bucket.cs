@@ -11,6 +11,9 @@ namespace Quorum.Base.Clients.Aws;
 /// <param name="owner">The account that is expected to own the bucket. S3 refuses the calls if another account owns it.</param>
 internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
 {
+    /// <summary>The IAM actions that <see cref="BlockPublicAccessAsync"/> needs.</summary>
+    public const string BlockPermissions = "s3:GetBucketPublicAccessBlock, s3:PutBucketPublicAccessBlock";
+
     /// <summary>Returns up to 1,000 object versions and delete markers, in the form that a DeleteObjects request takes.</summary>
     public async Task<List<KeyVersion>> FirstPageOfVersionsAsync(CancellationToken cancellation)
     {
@@ -35,8 +38,21 @@ internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
         return count;
     }
 
-    public Task<PutPublicAccessBlockResponse?> BlockPublicAccessAsync(CancellationToken cancellation)
+    /// <summary>Returns true if all four settings of the bucket's own public access block are on.</summary>
+    public async Task<bool> BlocksPublicAccessAsync(CancellationToken cancellation)
     {
+        var request = new GetPublicAccessBlockRequest { BucketName = name, ExpectedBucketOwner = owner };
+        var response = await SendAsync(() => s3.GetPublicAccessBlockAsync(request, cancellation), cancellation);
+        return response?.PublicAccessBlockConfiguration
+            is { BlockPublicAcls: true, IgnorePublicAcls: true, BlockPublicPolicy: true, RestrictPublicBuckets: true };
+    }
+
+    /// <summary>Sets the block only if it is off. S3 blocks every new bucket, and many companies deny all changes to the block.</summary>
+    /// <returns>True if the block was set.</returns>
+    public async Task<bool> BlockPublicAccessAsync(CancellationToken cancellation)
+    {
+        if (await BlocksPublicAccessAsync(cancellation)) return false;
+
         var request = new PutPublicAccessBlockRequest
         {
             BucketName = name,
@@ -49,7 +65,7 @@ internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
                 RestrictPublicBuckets = true,
             },
         };
-        return SendAsync(() => s3.PutPublicAccessBlockAsync(request, cancellation), cancellation);
+        return await SendAsync(() => s3.PutPublicAccessBlockAsync(request, cancellation), cancellation) is not null;
     }
 
     private Task<T?> SendAsync<T>(Func<Task<T>> call, CancellationToken cancellation) where T : class
@@ -71,7 +87,7 @@ internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
                     StatusCode = partialFailure.Response.HttpStatusCode,
                 };
             }
-            catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchBucket")
+            catch (AmazonS3Exception failure) when (failure.ErrorCode is "NoSuchBucket" or "NoSuchPublicAccessBlockConfiguration")
             {
                 return null;
             }

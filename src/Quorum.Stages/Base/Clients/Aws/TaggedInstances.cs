@@ -22,6 +22,16 @@ internal static class TaggedInstances
             ? [new("instance-state-name", ["pending", "running", "stopping", "stopped"])]
             : [new($"tag:{tag}", values), new("instance-state-name", states)];
         var request = new DescribeInstancesRequest { Filters = [new($"tag:{ClusterTag}", [cluster]), .. filters] };
+        var found = await ec2.AllInstancesAsync(request, cancellation);
+        if (values.Count > 0) return found;
+
+        return found.FindAll(instance => instance.Tags.Value(tag) is not null && states.Contains(instance.State.Name.Value));
+    }
+
+    /// <summary>Returns the instances of all pages of the response.</summary>
+    public static async Task<List<Instance>> AllInstancesAsync(
+        this IAmazonEC2 ec2, DescribeInstancesRequest request, CancellationToken cancellation)
+    {
         var found = new List<Instance>();
         do
         {
@@ -30,9 +40,7 @@ internal static class TaggedInstances
             request.NextToken = response.NextToken;
         }
         while (request.NextToken is { Length: > 0 });
-        if (values.Count > 0) return found;
-
-        return found.FindAll(instance => instance.Tags.Value(tag) is not null && states.Contains(instance.State.Name.Value));
+        return found;
     }
 
     public static string? Value(this List<Tag>? tags, string key) => tags?.Find(tag => tag.Key == key)?.Value;

@@ -14,9 +14,12 @@ namespace Quorum.Base.Stack.Company;
 /// </param>
 internal sealed record AccountProblem(string Problem, string Fix, string? AllowValue = null);
 
-/// <summary>Checks an externally managed VPC, KMS key or AMI before a cluster first uses it.</summary>
+/// <summary>Checks an externally managed VPC, KMS key or AMI before a cluster first uses it, and the quota of vCPUs.</summary>
 internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 ec2, Func<IAmazonKeyManagementService> kms)
 {
+    /// <summary>Null skips the check of the quota.</summary>
+    public CpuQuota? Quota { get; init; }
+
     /// <exception cref="StageException">The cluster cannot work in this account. The message lists every reason.</exception>
     public async Task RequireAsync(ResourceGraph stack, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -51,6 +54,9 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
         var config = settings.Infra;
         var templates = stack.OfType(AwsTypes.LaunchTemplate).ToList();
         var keys = new KmsKeyCompatibility(config, kms, cancellation);
+
+        var hasInstances = stack.OfType(AwsTypes.Group).Any();
+        if (Quota is { } quota && !hasInstances) yield return (CpuQuota.Subject, () => quota.CheckAsync(cancellation));
 
         var alreadyUsesVpc = stack.OfType(AwsTypes.Zone).Any(zone => zone.TextsIn("vpcs", "vpcId").Contains(config.VpcId));
         if (config.VpcId.Length > 0 && !alreadyUsesVpc)

@@ -29,6 +29,7 @@ internal sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Dif
         var hasSpareX86Image = settings.Platforms.Count > 1 && !slotsNeedX86;
         if (settings.Cloud == CloudKind.Local) since ??= AppliedGraph.Read(settings)?.Json;
         var before = since is null ? null : ResourceGraph.Parse(since) with { HasSpareX86Image = hasSpareX86Image };
+        if (before is not null) before = UnmanagedBlock.RemoveFrom(before, settings.Infra);
 
         var declared = settings.StackConfig();
         var config = declared with { IgnoreTags = new ForeignTags(declared, before).KeysToIgnore() };

@@ -35,6 +35,10 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     [GeneratedRegex(@"(?<=not authorized to perform: )[\w-]+:\w+")]
     private static partial Regex DeniedActionPattern { get; }
 
+    /// <summary>Matches a denial to set a public access block. If S3 does not name the action, Pulumi still names the call.</summary>
+    [GeneratedRegex("perform: s3:PutBucketPublicAccessBlock|PutPublicAccessBlock.*AccessDenied")]
+    private static partial Regex DeniedBlockPattern { get; }
+
     /// <param name="summary">The failure, as a sentence without a full stop.</param>
     /// <param name="outputHint">A line that points to the complete output.</param>
     public static StackException Of(string summary, IReadOnlyList<string> causes, string outputHint, Exception? inner = null) => new(
@@ -91,9 +95,12 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     private static Remedy? DenialRemedy(string errors)
     {
         var denied = DeniedActionPattern.Matches(errors).Select(action => action.Value).Distinct().ToList();
-        if (denied.Count == 0) return null;
+        Remedy? ask = denied.Count == 0 ? null : (Remedy)$"{AskForActions} {Words.List(denied)}, then resume with {Advice.Rerun}";
+        if (!DeniedBlockPattern.IsMatch(errors)) return ask;
 
-        return $"{AskForActions} {Words.List(denied)}, then resume with {Advice.Rerun}";
+        Remedy omit = $"S3 blocks public access to new buckets by itself. If your company lets nobody change that, "
+            + $"set \"{UnmanagedBlock.Option}\": false in InfraOptions, then resume with {Advice.Rerun}";
+        return omit.Then(ask ?? Remedy.None);
     }
 }
 

@@ -74,6 +74,10 @@ internal static class GraphPolicies
         string[] blocks = ["blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets"];
         var closed = graph.OfType(BucketBlock).Where(block => blocks.All(name => block.Flag(name) == true))
             .Select(block => block.Text("bucket")).ToHashSet();
+
+        // Verify checks a block that the stack does not manage.
+        if (graph.Config.GetValueOrDefault(UnmanagedBlock.Option) == "false") closed.Add(graph.Named("snapshot-bucket")?.Id);
+
         const string open = "allows inbound traffic from any address";
         return
         [
