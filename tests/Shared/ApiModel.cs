@@ -25,7 +25,16 @@ internal sealed class ApiModel(JsonNode model)
     public static ApiModel Of(string service)
     {
         Assert.SkipWhen(BotocorePath.Value == "", "AWS's API models are not installed: python3 -m pip install botocore");
-        return ModelCache.GetOrAdd(service, name => new(Load(name, "service-2.json*")));
+        return ModelCache.GetOrAdd(service, name => new(WithNewerMembers(Load(name, "service-2.json*"))));
+    }
+
+    /// <summary>Adds what AWS has introduced since botocore 1.43.11, as the reference of the SDK for .NET describes it.</summary>
+    private static JsonNode WithNewerMembers(JsonNode service)
+    {
+        if (service["shapes"]!["FilterLogEventsRequest"]?["members"] is { } members)
+            members["startFromHead"] ??= new JsonObject { ["shape"] = "StartFromHead" };
+
+        return service;
     }
 
     /// <summary>Returns AWS's first example of an operation, with its <c>input</c> and <c>output</c>.</summary>

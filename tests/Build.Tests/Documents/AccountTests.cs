@@ -43,7 +43,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         }
 
         Assert.Equal(0, (await TellAsync(DryRunTests.Pinning)).ExitCode);
-        var deploy = await TellAsync([.. others, "--drill-kind", "node"]);
+        var deploy = await TellAsync([.. others.Prepend("Deploy").Distinct(), "--drill-kind", "node"]);
         Assert.True(deploy.ExitCode == 0, deploy.All);
         string[] told = ["would create", "would build quorum/elasticsearch:", "would push quorum/elasticsearch:", "there is no stack yet"];
         Assert.All(told, said => Assert.Contains(said, deploy.Output, StringComparison.Ordinal));

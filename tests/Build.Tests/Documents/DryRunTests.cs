@@ -28,7 +28,8 @@ public sealed class DryRunTests(Ward ward)
     /// One run plays these. Bootstrap runs only alone, Curl would take the run's output, and after one deployment the others have nothing
     /// to tell.
     /// </summary>
-    private static readonly string[] Telling = [.. Changing().Except([.. Pinning, "Bootstrap", "Curl", "MoveIn", "Rollback", "WipeSlot"])];
+    private static readonly string[] Telling =
+        [.. Changing().Prepend("Deploy").Except([.. Pinning, "Bootstrap", "Curl", "MoveIn", "Rollback", "WipeSlot"])];
 
     [Fact]
     public async Task DryRun_WhereNothingRuns_TellsWhatWouldBeMade()

@@ -277,17 +277,20 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await cluster.MustSendAsync("HEAD", "/books");
         foreach (var part in new[] { "_alias", "_mapping", "_shard_stores" })
             await cluster.MustSendAsync("GET", $"/books/{part}");
-        await cluster.MustSendAsync("PUT", "/copy-books/_block/write");
+        await Call(() => Client.AddWriteBlockAsync("copy-books", default));
         await CallReindexRoutesAsync();
     }
 
     private async Task CallReindexRoutesAsync()
     {
         const string copy = """{"source":{"index":"books"},"dest":{"index":"reindexed","version_type":"external","pipeline":"_none"}}""";
+        await Call(() => Client.CreateIndexAsync("reindexed", new JsonObject { ["mappings"] = new JsonObject() }, default));
         await cluster.MustSendAsync("POST", "/_reindex?refresh=true", copy);
-        var task = (await cluster.SendAsync("POST", "/_reindex?wait_for_completion=false&slices=auto", copy)).Json!["task"];
-        await cluster.MustSendAsync("GET", "/_tasks?actions=*reindex&detailed=true&group_by=none");
+        var books = (await Client.IndexSettingsAsync(default)).Single(index => index.Name == "books");
+        var task = await Call(() => Client.StartReindexAsync(books, "reindexed", batchSize: 1000, default));
+        await Call(() => Client.CancelReindexAsync("reindexed", default));
         await cluster.MustSendAsync("POST", $"/_tasks/{task}/_cancel?wait_for_completion=true");
+        await Call(() => Client.ReindexStateAsync(task, default));
         await cluster.MustSendAsync("GET", $"/_tasks/{task}");
         await cluster.MustSendAsync("POST", "/_aliases", """{"actions":[{"remove_index":{"index":"reindexed"}}]}""");
     }

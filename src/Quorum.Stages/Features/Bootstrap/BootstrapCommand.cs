@@ -1,4 +1,5 @@
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Base.Running;
 using Quorum.Base.Stack;
 using Quorum.Features.Verification;
@@ -68,7 +69,7 @@ internal sealed record BootstrapCommand(string? Confirm) : Command
     {
         run.Context.Facts.Discard();
         var before = run.Settings;
-        var now = before.Origin!.WithFiles(path => File.Exists(path) ? File.ReadAllText(path) : null, ignoresOverrides: false);
+        var now = before.Origin!.WithFiles(path => File.Exists(path) ? TextFile.ReadAll(path) : null, ignoresOverrides: false);
         if (now is not null && (now.Cloud, now.ClusterName, now.Region) == (before.Cloud, before.ClusterName, before.Region)) return now;
 
         throw new StageException(

@@ -12,7 +12,7 @@ namespace Quorum.Features.Bootstrap;
 /// </summary>
 internal sealed partial class ProfileFile(string root, string profile)
 {
-    private string _text = File.ReadAllText(Path.Combine(root, ParameterFile.For(profile)));
+    private string _text = TextFile.ReadAll(Path.Combine(root, ParameterFile.For(profile)));
 
     public string Name => ParameterFile.For(profile);
 

@@ -263,12 +263,12 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         }
     }
 
-    /// <summary>A refused call becomes a failure. A call that the embedded AWS does not model is reported as not checked.</summary>
     private async Task<Reading<string>> PublicAccessBlockAsync(CancellationToken cancellation) =>
         await new S3Bucket(aws.S3(), infra.SnapshotBucket, infra.AccountId).BlocksPublicAccessAsync(cancellation)
             ? $"{infra.SnapshotBucket} blocks public access"
             : new Failed($"{infra.SnapshotBucket} does not block all public access");
 
+    /// <summary>A refused call becomes a failure. A call that the embedded AWS does not model is reported as not checked.</summary>
     private static async Task<Reading<T>> TryAsync<T>(Func<Task<Reading<T>>> read) where T : class
     {
         try
