@@ -43,7 +43,7 @@ internal static class UnimplementedApis
             wait_for_active_shards wait_for_completion wait_for_events wait_for_metadata_version wait_for_no_initializing_shards
             wait_for_no_relocating_shards wait_for_nodes wait_for_removal wait_for_status wait_for_timeout wait_if_ongoing
             with_limited_by with_profile_uid write_index_only append context search_after nodes parent_task_id fielddata query resource
-            max_docs requests_per_second slices
+            max_docs requests_per_second slices actions follow_relocations
             """.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
     ];
 

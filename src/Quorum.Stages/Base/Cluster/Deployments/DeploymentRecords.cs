@@ -20,8 +20,8 @@ internal sealed class DeploymentRecords(RecordStore records)
 
     public async Task<StoredRecords> ReadAsync(CancellationToken cancellation)
     {
-        var text = await records.ReadAsync(RecordName.Deployed, cancellation);
-        var commit = await records.ReadAsync(RecordName.DeployedCommit, cancellation);
+        var texts = await records.ReadAllAsync([RecordName.Deployed, RecordName.DeployedCommit], cancellation);
+        var (text, commit) = (texts[0], texts[1]);
         if (DeployedCommit.Parse(commit) is null) commit = null;
 
         var legacy = text is null ? new() : RecordStore.Parse<LegacyRecord>(text, HistoryStore.Format);
