@@ -113,7 +113,8 @@ public sealed class RunEndTests
             // The system merges two signals that arrive at once.
             await Task.Delay(TimeSpan.FromMilliseconds(50));
             await SignalAsync(pid);
-        }));
+        }
+        ));
 
         var result = JsonNode.Parse(File.ReadAllText(lab.PathOf("artifacts/run.json")))!;
         var (succeeded, headline) = ((bool)result["succeeded"]!, $"{result["headline"]}");
