@@ -20,7 +20,7 @@ internal sealed class IndexCopy(
 
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30), ReplicaTime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan SnapshotPatience = TimeSpan.FromSeconds(10), ProgressDelay = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(3);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(3), BusyNodePatience = TimeSpan.FromMinutes(1);
 
     /// <summary>The settings of the target while it is filled. A pipeline has already run on each document.</summary>
     public static JsonObject FillingSettings => new() { ["index.refresh_interval"] = "-1", ["index.final_pipeline"] = "_none" };
@@ -86,7 +86,7 @@ internal sealed class IndexCopy(
         var (nextReport, copied) = (ProgressDelay, 0L);
         await foreach (var waited in wait.PollsAsync(cancellation))
         {
-            var state = await client.ReindexStateAsync(task, cancellation);
+            var state = await ReadPatientlyAsync(() => client.ReindexStateAsync(task, cancellation));
             if (state.Failure is { } type) throw Failure($"the copy ended with {type}", $"to see the cause: {details}");
             if (state.IsComplete) return;
 
@@ -94,7 +94,7 @@ internal sealed class IndexCopy(
             {
                 // A task that is cut into slices counts only those that have finished, so the target is asked instead.
                 nextReport = waited + ProgressDelay;
-                copied = await CountWritesAsync(source with { Name = rebuild.Target }) ?? copied;
+                copied = await ReadPatientlyAsync(() => CountWritesAsync(source with { Name = rebuild.Target })) ?? copied;
                 var total = await counting;
                 progress.Report(new(rebuild.Target, "copying", (double)copied / Math.Max(total, 1), $"{copied} of {total} documents"));
             }
@@ -103,6 +103,25 @@ internal sealed class IndexCopy(
         }
 
         throw Failure($"the copy has made no progress for {Words.RoundedDuration(StallLimit)}", Advice.Status);
+    }
+
+    /// <summary>A copy can fill a node's heap for a moment. The node then rejects requests, although the copy continues.</summary>
+    private async Task<T> ReadPatientlyAsync<T>(Func<Task<T>> read)
+    {
+        var wait = new Wait("a busy node", BusyNodePatience, TimeSpan.FromMilliseconds(250), client.Clock);
+        await foreach (var _ in wait.PollsAsync(cancellation))
+        {
+            try
+            {
+                return await read();
+            }
+            catch (ElasticsearchException busy) when (busy.IsTemporary)
+            {
+                // The last attempt below reports the error.
+            }
+        }
+
+        return await read();
     }
 
     private async Task AwaitReplicasAsync()
