@@ -114,7 +114,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         // A rollback of the nodes has worked although an index is unusable, and must not seem to have failed.
         var faults = await reading;
         var tolerated = run.Results.HasRolledBack ? faults.Value ?? [] : [];
-        if (faults.NotRead is null && tolerated is []) result = result with { Checks = [.. result.Checks, DeclaredIndicesCheck.Of(faults)] };
+        if (faults.NotRead is null && tolerated is [])
+            result = result with { Checks = [.. result.Checks, DeclaredIndicesCheck.Of(faults)] };
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 

@@ -34,10 +34,19 @@ public sealed class DeployedImagesTests
     private DeployedImages Make(Exception? refused = null) =>
         new(
             Scripted.Client<IAmazonECS>(request => refused is not null && request is ListServicesRequest ? throw refused : Ecs(request)),
-            Scripted.Client<IAmazonSimpleSystemsManagement>(_ => record is null
-                ? throw new ParameterNotFoundException("none")
-                : new GetParameterResponse { Parameter = new Parameter { Value = record } }),
+            Scripted.Client<IAmazonSimpleSystemsManagement>(Ssm),
             TaskDefinitionTests.Settings());
+
+    private object Ssm(object request) => (request, record) switch
+    {
+        (GetParametersRequest batch, null) => new GetParametersResponse { InvalidParameters = batch.Names },
+        (GetParametersRequest batch, _) => new GetParametersResponse
+        {
+            Parameters = [.. batch.Names.Select(name => new Parameter { Name = name, Value = record })],
+        },
+        (_, null) => throw new ParameterNotFoundException("none"),
+        _ => new GetParameterResponse { Parameter = new Parameter { Value = record } },
+    };
 
     private void Revision(string slot, int number, string digest, string version = "8.17.2") =>
         revisions[$"{Prefix}q-{slot}:{number}"] = ($"r.test/quorum/elasticsearch@{digest}", version);
