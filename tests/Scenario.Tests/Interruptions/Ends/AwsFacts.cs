@@ -5,6 +5,7 @@ using Quorum.Base.Clients.Aws;
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
+using Quorum.Features.Declarations.Indices;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Ssm;
@@ -31,8 +32,11 @@ internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts
         if (inventory.Instances.Exists(instance => instance.Runs)) await AddServicesAsync();
 
         await AddRollbackPointAsync();
+        await AddDeclaredIndicesAsync();
         foreach (var (name, value) in parameters.Where(parameter => !RunRecordPattern.IsMatch(parameter.Key)))
         {
+            if (name.Contains("/roll/indices", StringComparison.Ordinal)) continue;
+
             if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
             else if (name.EndsWith("/roll/deployed", StringComparison.Ordinal)) facts.Add($"parameter {name}", RollId.Replace(value, ""));
             else if (value != EmptyList) facts.Add($"parameter {TimeOrId.Replace(name, "*")}", Describe(name, value));
@@ -52,6 +56,21 @@ internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts
         facts.Add("the history", history.Damage ?? "readable");
         foreach (var (slot, revision) in deployed.LastChange?.Revisions?.AsEnumerable() ?? [])
             facts.Add($"the rollback point of {slot}", await DescribeRevisionAsync(context.EcsCluster, revision));
+    }
+
+    /// <summary>The record is compressed and contains times, so it is compared by its fields and with the index that it names.</summary>
+    private async Task AddDeclaredIndicesAsync()
+    {
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        var store = await IndexStore.OpenAsync(context, CancellationToken.None);
+        foreach (var (alias, firstIndex) in store.RolloverAliases) facts.Add($"the rollover alias {alias}", firstIndex);
+        foreach (var (alias, record) in store.Indices)
+        {
+            var live = await lab.SendAsync("GET", $"/{record.Index}/_settings");
+            var isOfLiveIndex = live.Contains($"\"{record.CreationDate}\"", StringComparison.Ordinal);
+            facts.Add($"the record of {alias}", HistoryStore.TextOf(record with { CreationDate = 0, Since = default }));
+            facts.Add($"the record of {alias} has the creation date of {record.Index}", $"{isOfLiveIndex}");
+        }
     }
 
     private void AddRoll(JsonNode record)
