@@ -58,12 +58,13 @@ public sealed class ExtendingPageTests(Workstation workstation) : IClassFixture<
         Assert.Equal(["✅", "❌"], chat.Messages.Select(message => $"{message["text"]}"[..1]));
     }
 
-    /// <summary>Uses the two lines that the page gives for a child program and for reading a project.</summary>
+    /// <summary>Uses the lines that the page gives for a child program and for reading a project.</summary>
     /// <returns>The standard output of a run with <c>--json</c>.</returns>
     private async Task<string> RunWithAChildAndAProjectAsync()
     {
         var start = Regex.Match(_page.Text, "`(ProcessTasks[^`]+)`").Groups[1].Value;
         var reference = Regex.Match(_page.Text, "`(<PackageReference Include=\"NuGet[^`]+)`").Groups[1].Value;
+        var initialize = Regex.Match(_page.Text, @"`(\.Executes\(ProjectModelTasks[^`]+)`").Groups[1].Value;
         workstation.Edit("search/build/_build.csproj", text => text.Replace("</Project>", $"<ItemGroup>{reference}</ItemGroup></Project>"));
         workstation.Write("search/build/Inspect.cs", $$"""
             using Nuke.Common.ProjectModel;
@@ -71,7 +72,7 @@ public sealed class ExtendingPageTests(Workstation workstation) : IClassFixture<
 
             partial class Build
             {
-                Target Inspect => _ => _.Before<ISnapshots>(each => each.Snapshot).Executes(() =>
+                Target Inspect => _ => _.Before<ISnapshots>(each => each.Snapshot){{initialize}}.Executes(() =>
                 {
                     {{start}};
                     var project = ProjectModelTasks.ParseProject(RootDirectory / "infra/Infra.csproj");
