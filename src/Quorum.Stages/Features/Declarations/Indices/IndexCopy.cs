@@ -86,7 +86,7 @@ internal sealed class IndexCopy(
         var (nextReport, copied) = (ProgressDelay, 0L);
         await foreach (var waited in wait.PollsAsync(cancellation))
         {
-            var state = await ReadPatientlyAsync(() => client.ReindexStateAsync(task, cancellation));
+            var state = await ReadPatientlyAsync(() => ReadStateAsync(task));
             if (state.Failure is { } type) throw Failure($"the copy ended with {type}", $"to see the cause: {details}");
             if (state.IsComplete) return;
 
@@ -103,6 +103,19 @@ internal sealed class IndexCopy(
         }
 
         throw Failure($"the copy has made no progress for {Words.RoundedDuration(StallLimit)}", Advice.Status);
+    }
+
+    private async Task<ReindexState> ReadStateAsync(string task)
+    {
+        try
+        {
+            return await client.ReindexStateAsync(task, cancellation);
+        }
+        catch (ElasticsearchException gone) when (gone.Reason.Contains("isn't running and hasn't stored", StringComparison.Ordinal))
+        {
+            // The task's own node says that it has ended, but has no result. The counts then show whether the copy is complete.
+            return new(IsComplete: true, Failure: null);
+        }
     }
 
     /// <summary>A copy can fill a node's heap for a moment. The node then rejects requests, although the copy continues.</summary>

@@ -11,7 +11,7 @@ public sealed class BusyNodeTests : IndexScenario
     {
         var documents = await SearchAsync();
 
-        var run = await RebuildAsync(busyFor: TimeSpan.FromSeconds(20));
+        var run = await RebuildAsync(() => new BusyNodes(Lab, TimeSpan.FromSeconds(20)));
 
         Assert.True(run.Succeeded, run.Output);
         Assert.Equal([First, Second], await VersionsAsync());
@@ -23,18 +23,38 @@ public sealed class BusyNodeTests : IndexScenario
     {
         var documents = await SearchAsync();
 
-        var run = await RebuildAsync(busyFor: TimeSpan.FromMinutes(5));
+        var run = await RebuildAsync(() => new BusyNodes(Lab, TimeSpan.FromMinutes(5)));
 
         AssertSays(run, "its rebuild was undone");
         Assert.Equal([First], await VersionsAsync());
         await RequireUsableAsync(documents);
     }
 
-    private async Task<LabRun> RebuildAsync(TimeSpan busyFor)
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Copy_WhoseResultIsLost_IsFinishedOnlyIfItHasAllDocuments(bool isComplete)
+    {
+        var documents = await SearchAsync();
+        if (!isComplete) await Lab.SendAsync("PUT", $"/{Alias}/_doc/odd", """{"year":"unknown"}""");
+
+        var run = await RebuildAsync(() => new LostResults());
+
+        Assert.True(run.Succeeded == isComplete, run.Output);
+        Assert.Equal(isComplete ? [First, Second] : [First], await VersionsAsync());
+        await RequireUsableAsync(isComplete ? documents : [.. documents, "odd v1"]);
+    }
+
+    private async Task<LabRun> RebuildAsync(Func<DelegatingHandler> nodes)
     {
         var rebuild = await ChangeTypeAsync(Lab);
         var transport = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = authorities => new BusyNodes(Lab, busyFor) { InnerHandler = transport(authorities) };
+        HttpTransport.TestOverride = authorities =>
+        {
+            var handler = nodes();
+            handler.InnerHandler = transport(authorities);
+            return handler;
+        };
         try
         {
             return await Lab.RunAsync(rebuild);
@@ -42,6 +62,25 @@ public sealed class BusyNodeTests : IndexScenario
         finally
         {
             HttpTransport.TestOverride = transport;
+        }
+    }
+
+    /// <summary>Responds as a node does that could not store the result of a task.</summary>
+    private sealed class LostResults : DelegatingHandler
+    {
+        private const string Error = """
+            {"error":{"type":"resource_not_found_exception","reason":"task [a:1] isn't running and hasn't stored its results"},"status":404}
+            """;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+        {
+            var response = await base.SendAsync(request, cancellation);
+            if (!request.RequestUri!.AbsolutePath.StartsWith("/_tasks/", StringComparison.Ordinal)) return response;
+
+            var body = await response.Content.ReadAsStringAsync(cancellation);
+            var hasEnded = body.Contains("\"completed\":true", StringComparison.Ordinal);
+            response.Dispose();
+            return new(hasEnded ? HttpStatusCode.NotFound : response.StatusCode) { Content = new StringContent(hasEnded ? Error : body) };
         }
     }
 
