@@ -186,7 +186,7 @@ internal sealed partial class Rest
         return true;
     }
 
-    /// <returns>False if the write has to wait. A rejected document is noted as a failure, and its batch goes on.</returns>
+    /// <returns>False if the write has to wait. A rejected document is noted as a failure, and its batch continues.</returns>
     private bool TryCopy(ReindexTask task, ReindexSlice slice, Document document, bool isLastAttempt)
     {
         var (call, request) = (task.Call, task.Request);
