@@ -35,7 +35,7 @@ internal sealed partial class ReleasedState
     private ReleasedState(string folder) => _box = new(Path.Combine(folder, "ssm.key"));
 
     /// <summary>The shell commands that the manual asks a team to run in a released repository, before <c>Update</c>.</summary>
-    public static string EditsByHand => new Page("docs/guides/updating.md#From a release before 3.0.0").Block("sh");
+    public static string EditsByHand => new Page("CHANGELOG.md#3.0.0").Block("sh");
 
     /// <param name="checkout">The checkout whose <c>.nuke/temp</c> folder receives the state.</param>
     public static void Unpack(string archive, string checkout)

@@ -84,10 +84,6 @@ public sealed class ReleasedUpdateTests : IDisposable
     }
 
     [Fact]
-    public void EditsByHand_InTheChangelog_AreThoseOfTheManual() =>
-        Assert.Equal(ReleasedState.EditsByHand, new Page("CHANGELOG.md#3.0.0").Block("sh"));
-
-    [Fact]
     public void Steps_OfTwoReleases_BeginWithThoseForEveryTeamAndShareTheirHeadings()
     {
         var changelog = new Changelog("""
