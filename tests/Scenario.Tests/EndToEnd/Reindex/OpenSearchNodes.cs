@@ -64,8 +64,15 @@ public sealed class OpenSearchNodes : IAsyncDisposable
         var folder = _folder!.At(name);
         _folder.Write($"{name}/config/log4j2.properties", File.ReadAllText(Path.Combine(Home, "config", "log4j2.properties")));
 
-        // The package's own options write logs into the installation.
-        _folder.Write($"{name}/config/jvm.options", "-Xms1g\n-Xmx1g\n-javaagent:agent/opensearch-agent.jar\n");
+        // The package's own options write logs into the installation. Without its limits for G1, garbage trips the circuit breaker.
+        _folder.Write($"{name}/config/jvm.options", """
+            -Xms1g
+            -Xmx1g
+            -XX:+UseG1GC
+            -XX:G1ReservePercent=25
+            -XX:InitiatingHeapOccupancyPercent=30
+            -javaagent:agent/opensearch-agent.jar
+            """);
         _folder.Write($"{name}/config/opensearch.yml", $"""
             node.name: {name}
             network.host: 127.0.0.1

@@ -15,24 +15,24 @@ internal sealed class IndexCopy(
 {
     public const string HiddenSetting = "index.hidden";
 
-    /// <summary>Only a small index gets larger batches than Elasticsearch's default, because they cannot fill a node's heap.</summary>
-    private const int SmallIndexBytes = 8 << 20, DefaultBatch = 1000, LargeBatch = 5000;
+    /// <summary>A batch must fit in a node's heap, so only small documents get a larger one than Elasticsearch's default.</summary>
+    private const int DefaultBatch = 1000, LargestBatch = 5000, StoredBytesPerBatch = 1 << 20;
 
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30), ReplicaTime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan SnapshotPatience = TimeSpan.FromSeconds(10), ProgressDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(3), BusyNodePatience = TimeSpan.FromMinutes(1);
 
     /// <summary>The settings of the target while it is filled. A pipeline has already run on each document.</summary>
-    public static JsonObject FillingSettings => new() { ["index.refresh_interval"] = "-1", ["index.final_pipeline"] = "_none" };
+    public static JsonObject FillingSettings => new() { ["index.final_pipeline"] = "_none" };
 
     /// <param name="finalSettings">The values that replace <see cref="FillingSettings"/>.</param>
     /// <param name="earlierSnapshots">The snapshots that began before the target existed.</param>
     public async Task RunAsync(IndexSettings source, JsonObject finalSettings, IReadOnlyList<RunningSnapshot> earlierSnapshots)
     {
-        var isSmall = (await client.PrimaryStatisticsAsync([source], cancellation))[source.Name].Sum(each => each.Bytes) <= SmallIndexBytes;
+        var batchSize = await ChooseBatchSizeAsync(source);
 
-        // A short copy gains less from the filling settings than their change adds to the pause. A pipeline or a block must come last.
-        var restoresFirst = isSmall && finalSettings.All(setting => setting is { Key: "index.refresh_interval" } or { Value: null });
+        // A change of the settings would add to the pause. Only a pipeline or a block must wait for the end of the copy.
+        var restoresFirst = finalSettings.All(setting => setting.Value is null);
         if (restoresFirst) await client.ChangeSettingsOfAsync([rebuild.Target], finalSettings, cancellation);
 
         await AwaitReplicasAsync();
@@ -42,7 +42,7 @@ internal sealed class IndexCopy(
         var writesBefore = CountWritesAsync(source);
         await client.RefreshAsync(rebuild.Source, cancellation);
         var counting = client.CountAsync(rebuild.Source, cancellation);
-        var task = await client.StartReindexAsync(source, rebuild.Target, isSmall ? LargeBatch : DefaultBatch, cancellation);
+        var task = await client.StartReindexAsync(source, rebuild.Target, batchSize, cancellation);
         await FollowAsync(task, source, counting);
 
         var copied = client.CountAsync(rebuild.Target, cancellation);
@@ -73,6 +73,13 @@ internal sealed class IndexCopy(
         var addition = alias.Value!.DeepClone();
         (addition["index"], addition["alias"]) = (rebuild.Target, alias.Key);
         return [new() { ["remove"] = removal }, new() { ["add"] = addition }];
+    }
+
+    private async Task<int> ChooseBatchSizeAsync(IndexSettings source)
+    {
+        var primaries = (await client.PrimaryStatisticsAsync([source], cancellation))[source.Name];
+        var documentsPerByte = (double)primaries.Sum(each => each.Documents ?? 0) / Math.Max(primaries.Sum(each => each.Bytes ?? 0), 1);
+        return (int)Math.Clamp(documentsPerByte * StoredBytesPerBatch, DefaultBatch, LargestBatch);
     }
 
     private async Task<long?> CountWritesAsync(IndexSettings index) =>
