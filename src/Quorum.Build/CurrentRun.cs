@@ -25,7 +25,7 @@ public static class CurrentRun
     public static CancellationToken Cancellation => Session.Interrupted;
 
     /// <summary>The image that <c>PushToEcr</c> has pushed or found, as <c>repository@digest</c>. Null if it has not.</summary>
-    public static string? Image => Session.Results.Pushed?.ByDigest;
+    public static string? Image => Session.Results.Images.Pushed?.ByDigest;
 
     /// <summary>Whether no target has failed so far.</summary>
     public static bool Succeeded => Session.Report.Succeeded;

@@ -18,6 +18,9 @@ internal sealed record StageOutcome(
     /// <summary>Name of a fact that is no failure and that somebody should read; GitHub shows it as a warning.</summary>
     public const string Warning = "warning";
 
+    /// <summary>The parts of the work that could not be done, but did not stop the rest. The run fails for them at its end.</summary>
+    internal IReadOnlyList<Problem> Undone { get; private init; } = [];
+
     public static StageOutcome Unchanged(string stage, string summary, params (string Name, string Value)[] facts) =>
         new(stage, StageResult.Unchanged, summary, Pairs(facts), default, default, Remedy.None);
 
@@ -45,9 +48,20 @@ internal sealed record StageOutcome(
 
     internal StageOutcome Warn(string what, Remedy? remedy = null) => Warn(Problem.Warning(what, remedy));
 
+    /// <summary>Returns this outcome with more problems. Those that are not warnings are added to <see cref="Undone"/>.</summary>
+    internal StageOutcome WithProblems(params IEnumerable<Problem?> problems)
+    {
+        var byIsWarning = problems.OfType<Problem>().DistinctBy(problem => problem.What).ToLookup(problem => problem.IsWarning);
+        return Warn(byIsWarning[true]) with { Undone = [.. Undone, .. byIsWarning[false]] };
+    }
+
+    /// <summary>Returns the outcome of a command that has ended. The steps that finish its work come before any other advice.</summary>
+    internal StageOutcome Concluded() =>
+        Problem.ToException(Undone) is { } undone ? this with { Result = StageResult.Incomplete, Next = undone.Remedy.Then(Next) } : this;
+
     private static KeyValuePair<string, string>[] Pairs((string Name, string Value)[] facts) =>
         [.. facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))];
 }
 
 /// <summary><see cref="Done"/> is the success of a team's own target, of which Quorum cannot know whether it changed something.</summary>
-internal enum StageResult { Unchanged, Changed, Failed, Planned, Done }
+internal enum StageResult { Unchanged, Changed, Failed, Planned, Done, Incomplete }

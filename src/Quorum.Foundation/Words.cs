@@ -22,6 +22,9 @@ internal static class Words
         return all.Count > max ? $"{shown} and {all.Count - max} more" : shown;
     }
 
+    /// <summary>Lists names of which there can be thousands, such as those of indices.</summary>
+    public static string ShortList(IEnumerable<string> names) => List(names.Distinct(), max: 8, none: "none");
+
     /// <summary>Shortens a long text between two characters. Half of an emoji is not valid text, and cannot be written to a file.</summary>
     /// <param name="maxLength">The maximum length of the part that is kept, in UTF-16 code units.</param>
     /// <param name="mark">Is appended if something was cut off.</param>

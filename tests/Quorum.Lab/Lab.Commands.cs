@@ -7,6 +7,7 @@ using Quorum.Base.Running.Display;
 using Quorum.Build;
 using Quorum.Build.Engine;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Hosting.Reports;
 using Quorum.Hosting.Runner;
 using Quorum.Pipeline.Plan;

@@ -11,7 +11,7 @@ internal sealed partial class Lab
     public RunResults LastResults => _results;
 
     /// <summary>The roll of the last command, even if it halted.</summary>
-    public RolledCluster LastRoll => _results.Of<RolledCluster>() ?? throw new GuaranteeViolatedException("the run did not reach its roll");
+    public RolledCluster LastRoll => _results.Roll.Last ?? throw new GuaranteeViolatedException("the run did not reach its roll");
 
     /// <summary>Runs a command that must succeed, and returns the outcome of the target that is named first.</summary>
     public Task<StageOutcome> OutcomeOfAsync(string command) => OutcomeOfAsync(PrintedAdvice.SplitArguments(command));
@@ -39,7 +39,8 @@ internal sealed partial class Lab
         // A stage's own steps are formatted when they are read. After the run, their commands would lack the run's options.
         const string arrow = "  → ";
         var printedSteps = run.Output.Split('\n').Where(line => line.StartsWith(arrow, StringComparison.Ordinal));
-        var failure = LastReport().Stages.First(stage => stage.Result == StageResult.Failed);
-        return failure with { Next = string.Join('\n', printedSteps.Select(line => line[arrow.Length..])) };
+        var failure = LastReport().Stages.First(stage => stage.Result is StageResult.Failed or StageResult.Incomplete);
+        var error = Problem.ToException(failure.Undone)?.Message ?? failure.Summary;
+        return failure with { Summary = error, Next = string.Join('\n', printedSteps.Select(line => line[arrow.Length..])) };
     }
 }

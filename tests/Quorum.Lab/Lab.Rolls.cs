@@ -28,7 +28,7 @@ internal sealed partial class Lab
     public async Task<DeployRun> TryDeployAsync(string[]? options = null, RunHooks? hooks = null)
     {
         var run = await RunAsync(["Deploy", .. options ?? []], hooks);
-        return new(LastReport().Stages, _results.Of<RolledCluster>(), run.Output);
+        return new(LastReport().Stages, _results.Roll.Last, run.Output);
     }
 
     public async Task<DeployRun> MustDeployAsync(params string[] options)

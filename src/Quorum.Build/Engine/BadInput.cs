@@ -3,6 +3,7 @@ using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Display;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Hosting.Reports;
 using Quorum.Hosting.Runner;
 using Quorum.Pipeline.Plan;

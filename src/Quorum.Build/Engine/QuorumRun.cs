@@ -7,6 +7,7 @@ using Quorum.Base.Stack;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.Updates;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Hosting.Reports;
 using Quorum.Hosting.Runner;
 using Quorum.Pipeline.Plan;

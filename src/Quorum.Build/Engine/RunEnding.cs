@@ -57,7 +57,8 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
 
     public RunReport CreateReport()
     {
-        var failure = string.Join(Environment.NewLine, SlotNotices.Prepend(display.Failure).Where(text => text is not ""));
+        var undone = Redaction.Shared.Apply($"{Problem.ToException(Stages.SelectMany(stage => stage.Undone))}");
+        var failure = string.Join(Environment.NewLine, new[] { display.Failure, undone }.Concat(SlotNotices).Where(text => text is not ""));
         return new RunReporter(runner.Context.Settings, runner.Results, runner.Subject).Report(Stages, failure, runner.Context.Clock.Now);
     }
 
@@ -67,7 +68,7 @@ internal sealed class RunEnding(CommandRunner runner, ConsoleDisplay display, IA
     /// <summary>Prints the results of <c>./build.sh Verify</c>, if there are any, and saves them as JSON.</summary>
     private void ShowVerify()
     {
-        if (runner.Results.Of<VerifyResult>() is not { } result) return;
+        if (runner.Results.Verify.Checks is not { } result) return;
 
         var settings = runner.Context.Settings;
         VerifyView.Write(console, $"{settings.ClusterName} ({settings.Profile})", result);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Infra;
 using Quorum.Pipeline.Plan;
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Quorum.Base.Input.Settings;
 using Quorum.Build.Engine;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Hosting.Runner;
 using Quorum.Pipeline.Plan;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Infra;
 using Quorum.Infra.Config;
 using Quorum.Pipeline.Plan;

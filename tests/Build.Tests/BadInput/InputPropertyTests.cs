@@ -2,6 +2,7 @@ using System.Text.Json;
 using CsCheck;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;

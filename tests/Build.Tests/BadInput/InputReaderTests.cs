@@ -1,5 +1,6 @@
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Pipeline.Plan;
 using Quorum.Pipeline.SmokeTestCluster;
 

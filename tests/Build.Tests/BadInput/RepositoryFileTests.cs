@@ -3,6 +3,7 @@ using Quorum.Base.Input.Settings;
 using Quorum.Base.Stack.Pinning;
 using Quorum.Features.Images.Pinning;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Pipeline.Plan;
 using Quorum.Rollout.Versions;
 

@@ -23,7 +23,7 @@ public sealed class FormatPageTests
 
     private static readonly Dictionary<string, JsonTypeInfo> JsonRecords = new()
     {
-        ["roll/deployed"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(LegacyRecord)),
+        ["roll/deployed"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(HistoryHead)),
         ["roll/history"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredHistory)),
         ["roll/indices"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredIndices)),
         ["roll/lock"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.LockText)),

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 
 namespace Build.Tests.Documents;
 
@@ -129,7 +130,7 @@ public sealed partial class PrintedCommandTests
     {
         var run = Invocations.Of(TestInput.Read("Deploy --deploy-region xx-north-9 --new-region xx-north-9"));
 
-        var settings = Quorum.Pipeline.Plan.GivenSettings.Read(TestInput.Read(Page.Arguments(run.Format(Advice.Status))));
+        var settings = GivenSettings.Read(TestInput.Read(Page.Arguments(run.Format(Advice.Status))));
 
         Assert.Equal("xx-north-9", settings.Region);
     }

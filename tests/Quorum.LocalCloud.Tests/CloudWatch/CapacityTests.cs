@@ -156,7 +156,7 @@ public sealed class CapacityTests : IAsyncLifetime
         await using var runner = new CommandRunner(_settings, SystemClock.Instance, [command], display);
         await runner.RunAsync(command, default);
         TestContext.Current.TestOutputHelper!.Write($"{output}");
-        return ($"{output}", runner.Results.Of<CapacityReport>());
+        return ($"{output}", runner.Results.Smoke.Capacity);
     }
 
     /// <summary>Counts the GetMetricData calls, and returns any queued fake responses before the real responses.</summary>

@@ -11,7 +11,7 @@ public sealed class ArchitectureTests
         .. Floor("Features", "Capacity Smoke Status Verification History Documentation Updates Bootstrap"),
         .. Floor("Operations", "Roll Rollback Rotation Restore Moving Drills Destroying"),
         .. Floor("Pipeline", "Plan BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster"),
-        .. Floor("Hosting", "Reports Runner"),
+        .. Floor("Hosting", "Input Reports Runner"),
     ];
 
     private const int UsesShown = 4;

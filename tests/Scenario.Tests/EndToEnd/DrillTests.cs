@@ -10,7 +10,7 @@ internal static class DrillTests
         new($"drill-{kind}", $"{Describe(kind)}: nothing lost, green again by itself", async lab =>
         {
             await lab.MustAsync($"Drill --drill-kind {kind}");
-            var result = lab.LastResults.Of<DrillResult>()!;
+            var result = lab.LastResults.Drill.Measured!;
             var observations = $"{string.Join(", ", result.Slots)}: {result.Noticed}; green after {result.SecondsToGreen:0.0} s";
             return new(observations, result.Proof, Drill: result);
         });

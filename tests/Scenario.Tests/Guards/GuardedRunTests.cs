@@ -94,7 +94,7 @@ public sealed class GuardedRunTests : GuardScenario
         await Secrets.WriteAsync(Names.TlsState, "damaged", overwrite: true, Lab.Cancellation);
         await AllGuards.RequireAsync(plan, GuardPoint.Rolling);
         Assert.Contains(plan.SkippedGuards, skipped => skipped.Guard == "certificates");
-        Assert.Same(plan.Results.Cluster, await plan.ClusterAsync());
+        Assert.Same(plan.Results.Cluster.Newest, await plan.ClusterAsync());
     }
 
     private StageContext ContextOfReadOnlyRole()

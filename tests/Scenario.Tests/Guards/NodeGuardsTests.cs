@@ -4,6 +4,7 @@ using Quorum.Base.Running;
 using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.Status;
 using Quorum.Foundation;
+using Quorum.Pipeline.Plan;
 using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Scenarios.Guards;
@@ -60,7 +61,7 @@ public sealed class NodeGuardsTests : GuardScenario
     public async Task Content_ThatClashesWithADefinitionOrAnUpgrade_IsRefused()
     {
         var preview = new GuardedRun(NewRun()) { IsPreview = true };
-        preview.Results.Store(Task.FromException<DeclaredPlan>(new StageException("a definition is invalid", "correct it")));
+        preview.Results.Plan.Declarations = Task.FromException<DeclaredPlan>(new StageException("a definition is invalid", "correct it"));
         await Assert.ThrowsAsync<StageException>(() => NodeGuards.RequireDefinitionsAsync(preview));
 
         await GuardCase.All.Single(each => each.Guard == "definitions").SetUp(Lab);
@@ -107,7 +108,7 @@ public sealed class NodeGuardsTests : GuardScenario
     private GuardedRun RunOn(ProvisionedCluster cluster, QuorumSettings? settings = null)
     {
         var run = new GuardedRun(NewRun() with { Context = settings is null ? Context : ContextOf(settings) });
-        run.Results.ExistingCluster = cluster;
+        run.Results.Cluster.Existing = cluster;
         return run;
     }
 }

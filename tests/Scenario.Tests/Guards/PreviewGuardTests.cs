@@ -34,7 +34,8 @@ public sealed class PreviewGuardTests : GuardScenario
         await Lab.AgeCertificatesAsync(TimeSpan.FromDays(-1));
         await Context.Aws.Ssm.PutParameterAsync(new() { Name = Names.TlsState, Value = recorded, Type = "String", Overwrite = true });
         var provisionedRun = new GuardedRun(NewRun());
-        provisionedRun.Results.Store(new ProvisionedInfra(cluster, []));
+        provisionedRun.Results.Cluster.Updated = cluster;
+        provisionedRun.Results.Cluster.IncludesTheStack = true;
         var runner = new Runner();
 
         await runner.RunAsync(() => SecretGuards.ReadCertificateDatesAsync(new(NewRun()) { IsPreview = true }));

@@ -88,22 +88,13 @@ public sealed class ProvisionStageTests : GuardScenario
     }
 
     [Fact]
-    public async Task Stack_WithoutAClusterOrOutputs_IsNotReportedAsReverted()
+    public async Task Plan_WithoutAVolumeFinder_DoesNotAskEc2ForDuplicates()
     {
-        var resources = SavedGraph.Resources.Where(each => each.Type != AwsTypes.EcsCluster);
-        await Backend.SaveAsync(new(SavedGraph with { Resources = [.. resources], Outputs = JsonElement.Parse("{}") }, []));
         var duplicate = new ManualVolumeChanges(Lab, "es-a1").Copy();
-        var stage = new ProvisionStage(Lab.Clock)
-        {
-            Clients = () => StackClients.Of(Context.Aws),
-            ReadRecordedRelease = _ => Task.FromResult<string?>("1.4.0"),
-        };
+        var stage = new ProvisionStage(Lab.Clock) { Clients = () => StackClients.Of(Context.Aws) };
 
         var plan = await stage.PlanAsync(Context.Settings, Progress, Lab.Cancellation);
 
-        Assert.DoesNotContain(plan.Warnings, warning => warning.Contains("reverted the stack"));
-
-        // This stage has no volume finder, so it does not ask EC2.
         Assert.DoesNotContain(plan.Warnings, warning => warning.Contains(duplicate));
     }
 

@@ -65,11 +65,11 @@ public sealed class RunnerGuardTests : GuardScenario
     {
         var run = new GuardedRun(NewRun()) { IsPreview = true };
 
-        run.Results.Store(Task.FromException<RollPreview>(new NotCheckedException("denied")));
+        run.Results.Plan.Roll = Task.FromException<RollPreview>(new NotCheckedException("denied"));
         await AllGuards.RequireAsync(run, GuardPoint.FirstStop);
         Assert.Contains(("roll", "denied"), run.SkippedGuards);
 
-        run.Results.Store(Task.FromException<RollPreview>(new TransientPortException("cut off")));
+        run.Results.Plan.Roll = Task.FromException<RollPreview>(new TransientPortException("cut off"));
         await Assert.ThrowsAsync<TransientPortException>(() => AllGuards.RequireAsync(run, GuardPoint.FirstStop));
     }
 
@@ -87,7 +87,7 @@ public sealed class RunnerGuardTests : GuardScenario
     {
         var run = new GuardedRun(NewRun()) { IsPreview = true, RemovalGuard = new(Context, null) };
         var update = new StackPlan([], 0, ChangesState: true, []);
-        run.Results.Store(Task.FromResult(update));
+        run.Results.Plan.Stack = Task.FromResult(update);
         await AllGuards.RequireAsync(run, GuardPoint.Rolling);
         Assert.Empty(run.SkippedGuards);
 
@@ -95,10 +95,10 @@ public sealed class RunnerGuardTests : GuardScenario
         await AllGuards.RequireAsync(run, GuardPoint.Rolling);
         await Assert.ThrowsAnyAsync<StageException>(() => AllGuards.RequireAsync(run with { IsPreview = false }, GuardPoint.Rolling));
 
-        run.Results.Store(Task.FromResult(update with { ChangesState = false }));
+        run.Results.Plan.Stack = Task.FromResult(update with { ChangesState = false });
         await Assert.ThrowsAnyAsync<StageException>(() => AllGuards.RequireAsync(run, GuardPoint.Rolling));
 
-        run.Results.Store(Task.FromException<StackPlan>(new InvalidOperationException("a bug is not a failed read")));
+        run.Results.Plan.Stack = Task.FromException<StackPlan>(new InvalidOperationException("a bug is not a failed read"));
         await Assert.ThrowsAsync<InvalidOperationException>(() => AllGuards.RequireAsync(run, GuardPoint.Rolling));
     }
 
@@ -129,8 +129,8 @@ public sealed class RunnerGuardTests : GuardScenario
     {
         var haltedPreview = new RollPreview("any", true, null) { HaltReason = new("green", "a shard recovers", "wait") };
         var run = new GuardedRun(NewRun()) { IsPreview = true };
-        run.Results.Store(Task.FromResult(haltedPreview));
-        run.Results.Store(Task.FromResult(new StackPlan([], 0, ChangesState: true, [])));
+        run.Results.Plan.Roll = Task.FromResult(haltedPreview);
+        run.Results.Plan.Stack = Task.FromResult(new StackPlan([], 0, ChangesState: true, []));
 
         Assert.NotNull(NodeGuards.Evaluate(new RollPreview("any", true, null, new("refused", "revert"))));
         Assert.NotNull(NodeGuards.Evaluate((await NodeGuards.ReadRollAsync(run))!));

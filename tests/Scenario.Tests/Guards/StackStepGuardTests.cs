@@ -101,21 +101,6 @@ public sealed class StackStepGuardTests : GuardScenario
     }
 
     [Fact]
-    public async Task Stack_RevertedByAnOlderRelease_IsReportedAtOnce()
-    {
-        await EditStateAsync(graph =>
-        {
-            var outputs = JsonObject.Create(graph.Outputs)!;
-            outputs.Remove(QuorumRelease.OutputName);
-            return graph with { Outputs = JsonSerializer.SerializeToElement(outputs) };
-        });
-
-        await Context.CreateProvisionStage().PlanAsync(Context.Settings, Progress, Lab.Cancellation);
-
-        Assert.Contains("reverted the stack", string.Join('\n', _reported));
-    }
-
-    [Fact]
     public async Task Update_WithoutChangesOrARefresh_RecordsItsStackAndSeeksNoDuplicates()
     {
         await StackRecord.None.WriteAsync(Context.Aws.Ssm, Context.Settings);

@@ -97,7 +97,7 @@ public sealed class HistoryTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
         var (deployed, history) = stored.Record;
-        Assert.InRange(stored.Legacy.History!.Chunks, 2, 10);
+        Assert.InRange(stored.Head.History!.Chunks, 2, 10);
 
         // Deployment 3 stays, because it is the last one that deployed the stack and cluster/.
         Assert.Equal([3, .. Enumerable.Range(6, 20)], history.Deployments.Select(entry => entry.Number));

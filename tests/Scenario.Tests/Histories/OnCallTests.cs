@@ -257,29 +257,6 @@ public sealed class OnCallTests : LabScenario
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Deploy_AfterAPreviousReleaseHasDeployed_NamesWhatThatReverted()
-    {
-        // Simulate an earlier release: its stack lacks an alarm and the release output, and it records the commit in an older format.
-        var alarm = Lab.World.Get<ResourceStore>().Graph.Resources.First(resource => resource.Name.StartsWith("alarm-es-a1"));
-        var saved = AppliedGraph.Read(Lab.Settings)!;
-        var graph = JsonNode.Parse(saved.Json)!;
-        graph["outputs"]!.AsObject().Remove(QuorumRelease.OutputName);
-        graph["resources"]!.AsArray().RemoveAll(resource => $"{resource!["name"]}" == alarm.Name);
-        AppliedGraph.Save(Lab.Settings, new(graph.ToJsonString(), null));
-        var parameters = Lab.World.Get<ParameterStore>();
-        var record = parameters.Find(Lab.Settings.ParameterPath + RecordName.Deployed)!;
-        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(alarm));
-        Lab.World.Do(() => parameters.Put(record with { Name = Lab.Settings.ParameterPath + RecordName.DeployedCommit, Kept = Team.Head }));
-
-        var output = (await Lab.MustAsync("Deploy")).Output;
-
-        Assert.Contains("somebody deployed with a release of Quorum before 1.3.0", output);
-        Assert.Contains($"will restore: MetricAlarm {alarm.Name}", output);
-        Assert.DoesNotContain("before 1.3.0", (await Lab.MustAsync("Deploy")).Output);
-    }
-
-    [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_ThatCutsARetention_ReportsItInItsFirstLine()
     {
         await Team.PushAsync(() => Team.SetRetention(days: 365));

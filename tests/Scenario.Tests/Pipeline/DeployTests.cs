@@ -188,7 +188,7 @@ public sealed class DeployTests : LabScenario
         var missing = new PushedImage($"127.0.0.1:{Lab.Settings.LocalPort}/quorum/elasticsearch", "", $"sha256:{new string('0', 64)}");
         var command = new RollServiceCommand();
         await using var runner = new CommandRunner(Lab.Settings with { SkipRules = ["image"] }, Lab.Clock, [command], new NoOutput());
-        runner.Results.Pushed = missing;
+        runner.Results.Images.Pushed = missing;
         var ended = await Assert.ThrowsAsync<RollEndedException>(() => runner.RunAsync(command, default));
         Assert.Contains("es-a1, es-b1, es-c1: CannotPullContainerError", ended.Message, StringComparison.Ordinal);
         Assert.Contains("./build.sh Verify", ended.Remedy.ToString(), StringComparison.Ordinal);

@@ -12,6 +12,24 @@ namespace Quorum.Base.Cluster;
 /// <summary>Gives a run access to its cluster, the cluster's lock, and the state that Quorum stores in SSM.</summary>
 internal static class ClusterExtensions
 {
+    extension(RunResults results)
+    {
+        public ClusterResults Cluster => results.Section<ClusterResults>();
+    }
+
+    extension(CommandRun run)
+    {
+        /// <summary>Returns the cluster that this run provisioned, or otherwise looks up the existing cluster.</summary>
+        public async Task<ProvisionedCluster> ClusterAsync()
+        {
+            if (run.Results.Cluster.Newest is { } known) return known;
+
+            var found = await run.Context.FindClusterAsync(run.Cancellation);
+            if (!run.DeploysTheCheckout) await run.Context.PinAdviceToDeployedCommitAsync(run.Cancellation);
+            return run.Results.Cluster.Existing = found;
+        }
+    }
+
     extension(StageContext context)
     {
         public ClusterLock Lock => context.GetOrCreate(() => new ClusterLock(context));
@@ -28,7 +46,6 @@ internal static class ClusterExtensions
                 Compatibility = context.Compatibility,
                 ReplacedVolumeFinder = new(() => context.Aws.Ec2, context.Settings),
                 VolumeFinder = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).HasAllShardsWithoutAsync),
-                ReadRecordedRelease = async cancellation => (await context.Deployed.ReadAsync(cancellation)).Stack?.Release,
                 SurvivesLossOf = new OtherCopies(context).HasAllShardsWithoutAsync,
             };
 

@@ -1,43 +1,24 @@
 using Quorum.Base.Cluster.Deployments;
-using Quorum.Base.Running;
+using Quorum.Base.Stack.Graph;
 
 namespace Quorum.Base.Cluster;
 
-/// <summary>Passes the cluster's description from one command of a run to the later commands.</summary>
-internal static class ClusterResults
+/// <summary>What the commands of a run have found out about the cluster and its stack.</summary>
+internal sealed class ClusterResults
 {
-    extension(RunResults results)
-    {
-        public ProvisionedInfra? Infra
-        {
-            get => results.Of<ProvisionedInfra>();
-            set => results.Store(value);
-        }
+    /// <summary>The cluster that an earlier run provisioned.</summary>
+    public ProvisionedCluster? Existing { get; set; }
 
-        /// <summary>The cluster that an earlier run provisioned. Null until a command has read it.</summary>
-        public ProvisionedCluster? ExistingCluster
-        {
-            get => results.Of<ProvisionedCluster>();
-            set => results.Store(value);
-        }
+    /// <summary>The cluster that this run has provisioned, without the slots that have left it since.</summary>
+    public ProvisionedCluster? Updated { get; set; }
 
-        /// <summary>The newest description of the cluster that this run has.</summary>
-        public ProvisionedCluster? Cluster => results.Of<ReshapedCluster>()?.Cluster ?? results.Infra?.Cluster ?? results.ExistingCluster;
-    }
+    public ProvisionedCluster? Newest => Updated ?? Existing;
 
-    extension(CommandRun run)
-    {
-        /// <summary>Returns the cluster that this run provisioned, or otherwise looks up the existing cluster.</summary>
-        public async Task<ProvisionedCluster> ClusterAsync()
-        {
-            if (run.Results.Cluster is { } known) return known;
+    /// <summary>True once ProvisionInfra or its dry run has finished. It stays false if that stage is skipped.</summary>
+    public bool IncludesTheStack { get; set; }
 
-            var found = await run.Context.FindClusterAsync(run.Cancellation);
-            if (!run.DeploysTheCheckout) await run.Context.PinAdviceToDeployedCommitAsync(run.Cancellation);
-            return run.Results.ExistingCluster = found;
-        }
-    }
+    /// <summary>The resources that ProvisionInfra has changed, or would change in a dry run.</summary>
+    public IReadOnlyList<InfraChange> StackChanges { get; set; } = [];
+
+    public DeployedStatus? Deployed { get; set; }
 }
-
-/// <summary>The cluster without the slots that have left it in this run.</summary>
-internal sealed record ReshapedCluster(ProvisionedCluster Cluster);

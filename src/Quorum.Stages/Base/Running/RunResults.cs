@@ -1,14 +1,13 @@
 using System.Collections.Concurrent;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
-using Quorum.Rollout.Driving;
 
 namespace Quorum.Base.Running;
 
 /// <summary>The results of a run's commands, for later commands and the report. A result is null until a command stores it.</summary>
 internal sealed class RunResults
 {
-    private readonly ConcurrentDictionary<Type, object?> _results = [];
+    private readonly ConcurrentDictionary<Type, object> _sections = [];
 
     /// <summary>
     /// The profile's settings, plus values that the embedded AWS reports, such as the base image. Later commands use them.
@@ -24,17 +23,16 @@ internal sealed class RunResults
     /// <summary>True once this run has done a Rollback, which cannot repair an index.</summary>
     public bool HasRolledBack { get; set; }
 
-    public T? Of<T>() where T : class => (T?)_results.GetValueOrDefault(typeof(T));
+    /// <summary>True if the dry run of a Rollback has found something to do.</summary>
+    public bool WouldRollBack { get; set; }
 
-    /// <summary>Stores a result and replaces any previous result of the same type.</summary>
-    public void Store<T>(T? result) where T : class => _results[typeof(T)] = result;
+    /// <summary>True if the deployment was refused in a way that still lets its urgent changes be applied.</summary>
+    public bool IsHeldBack { get; set; }
 
-    /// <summary>Stores a failed command's findings for the report.</summary>
-    public void KeepEvidenceOf(Exception failure)
-    {
-        if (failure is StageException { Evidence: { } evidence }) _results[evidence.GetType()] = evidence;
-        if (failure is RollLockedException) LockedMessage = failure.Message;
-    }
+    /// <summary>
+    /// Returns the results of one subject, such as the images. Each subject declares its own, because this floor cannot know their types.
+    /// </summary>
+    public T Section<T>() where T : new() => (T)_sections.GetOrAdd(typeof(T), _ => new T());
 
     /// <summary>Returns the failure for a command that needs the result of a target that was skipped.</summary>
     public static StageException SkippedTargetError(Advice target) =>

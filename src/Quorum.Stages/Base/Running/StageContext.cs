@@ -49,8 +49,6 @@ internal sealed class StageContext(QuorumSettings settings, IClock clock) : IDis
     /// <summary>Writes the files that only report on a run. A failure is a warning.</summary>
     internal ArtifactStore Reports => new(Settings.ArtifactsFolder, Redaction.Shared) { Warn = Say };
 
-    internal Shortfalls Shortfalls { get; } = new();
-
     internal RecordStore Records => new(Aws.Ssm, Settings.ParameterPath);
 
     /// <summary>

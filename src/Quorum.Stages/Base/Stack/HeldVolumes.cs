@@ -39,15 +39,14 @@ internal sealed partial class HeldVolumes(StageContext context)
     };
 
     /// <summary>Failing at once would block every roll until EBS allows the change, which can take a day.</summary>
-    public StageOutcome AddShortfallTo(StageOutcome outcome)
+    public Problem? DescribeUndone()
     {
-        if (_reasons.Count == 0) return outcome;
+        if (_reasons.Count == 0) return null;
 
         var volumes = Words.List(_reasons.Keys.Select(DriftGuard.VolumeOf));
-        var problem = new Problem(
+        return new(
             $"EBS refuses to change {volumes} now ({Words.List(_reasons.Values.Distinct())}). All other changes were applied",
             $"EBS allows four changes per volume in 24 hours, one at a time; try again later with {Advice.ProvisionInfra}");
-        return context.Shortfalls.Add(outcome, problem);
     }
 
     private async Task<Dictionary<string, HeldVolume>> ReadAsync(CancellationToken cancellation)

@@ -48,9 +48,6 @@ internal sealed class ProvisionStage(IClock? clock = null, PlanCheck? check = nu
 
     internal SlotLossCheck SurvivesLossOf { get; init; } = (_, _) => Task.FromResult(false);
 
-    /// <summary>Reads from SSM which Quorum version last updated the stack. Releases before 1.3.0 do not record their version.</summary>
-    internal Func<CancellationToken, Task<string?>>? ReadRecordedRelease { get; init; }
-
     private StackAccess Access => new(clock ?? SystemClock.Instance, Clients) { SharesExport = true };
 
     /// <exception cref="StageException">A safety check refused the plan, or provisioning failed.</exception>
@@ -322,7 +319,6 @@ internal sealed class ProvisionStage(IClock? clock = null, PlanCheck? check = nu
         // Report data loss immediately. This run may fail before it prints its summary, and the next run may no longer detect the loss.
         var recreated = plan.Creates.Select(create => stack.Log.MissingResources.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
         var losses = await LostData.DescribeAsync([.. recreated], settings.Region, SurvivesLossOf, cancellation);
-        if (await WasRevertedByOlderReleaseAsync(stack, cancellation)) losses.Add(stack.Log.RecordRevertByOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Warn(loss);
 
         plan = plan with { Warnings = [.. plan.Warnings, .. losses] };
@@ -334,14 +330,6 @@ internal sealed class ProvisionStage(IClock? clock = null, PlanCheck? check = nu
 
         var duplicates = new DuplicateVolumes(stack.Clients.Ec2, settings, cancellation);
         return plan with { Warnings = [.. plan.Warnings, .. await duplicates.CheckAsync(stack.State.Graph)] };
-    }
-
-    private async Task<bool> WasRevertedByOlderReleaseAsync(ClusterStack stack, CancellationToken cancellation)
-    {
-        var graph = stack.State.Graph;
-        if (ReadRecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;
-
-        return !graph.Outputs.TryGetProperty(QuorumRelease.OutputName, out _) && await ReadRecordedRelease(cancellation) is not null;
     }
 
     private async Task<EmbeddedAccount.Report?> LocalReportAsync(QuorumSettings settings, CancellationToken cancellation)

@@ -21,7 +21,6 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 
     private readonly HashSet<string> _reportedTags = [];
     private readonly List<(string Name, string Line)> _plannedRows = [];
-    private bool _isRestoringRevertedStack;
 
     /// <summary>The URNs of the existing resources that this run has imported into the stack.</summary>
     public HashSet<string> AdoptedUrns { get; } = [];
@@ -66,20 +65,6 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
             Report(resource.Name, "is gone", $"the account no longer has the {KindOf(resource.Type)} {resource.Id}");
     }
 
-    /// <summary>
-    /// Returns the warning that somebody's deployment with an old Quorum release has reverted the stack. Also makes the current run print
-    /// each resource that it restores, instead of only a count.
-    /// </summary>
-    public string RecordRevertByOlderRelease(StackPlan plan)
-    {
-        _isRestoringRevertedStack = true;
-        var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
-        return $"somebody deployed with a release of Quorum before 1.3.0, which reverted the stack "
-            + $"to that release's definition. Deploying your checkout brings it up to date again, and changes {resources}. "
-            + $"Ask that person to update Quorum before they deploy again, "
-            + $"with {ShellCommand.Of("git pull")} or with {Advice.To("Update")}";
-    }
-
     /// <param name="verbPrefix">Either "will" or "would".</param>
     public void ReportPlan(StackPlan plan, string verbPrefix)
     {
@@ -105,7 +90,6 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     {
         OperationType.Import => "adopt",
         OperationType.Create when MissingResources.ContainsKey(step.Urn) => "recreate",
-        OperationType.Create or OperationType.Update when _isRestoringRevertedStack => "restore",
         OperationType.Update when plan.Drifted.Contains(step.Urn) => "repair",
         _ => $"{step.Operation}".ToLowerInvariant(),
     };

@@ -69,7 +69,7 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
         {
             if (dependents is []) return;
 
-            var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(dependents))}";
+            var what = $"this cluster lacks {missing}, so {Consequence(kind, Words.ShortList(dependents))}";
             Remedy remedy = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}, then run {Advice.Deploy}";
             if (kind == Kind.Ilm)
                 remedy = remedy.Then(LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", dependents));

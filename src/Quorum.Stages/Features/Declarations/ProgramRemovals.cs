@@ -13,7 +13,7 @@ internal sealed class ProgramRemovals(Consent consent)
     private List<string> _withheld = [];
 
     /// <summary>The failure for what the last call of <see cref="Withhold"/> left out, or null.</summary>
-    public Problem? Shortfall => RefusalFor(_withheld, Advice.Deploy);
+    public Problem? Undone => RefusalFor(_withheld, Advice.Deploy);
 
     /// <summary>An interrupted run may have disabled a login without invalidating its keys. Finishing that needs no consent.</summary>
     public static bool DisablesAProgram(Change change) =>

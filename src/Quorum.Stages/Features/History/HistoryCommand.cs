@@ -21,8 +21,8 @@ internal sealed record HistoryCommand : View
         if (history is { Damage: { } damageReason, Deployments: [] } && runs is [])
             throw new StageException($"There is no history to show: {damageReason}.", Advice.Plan);
 
-        run.Results.Store(new DeploymentRecord(deployed, history));
-        run.Results.Store(runs);
+        run.Results.History.Record = new(deployed, history);
+        run.Results.History.Runs = runs;
 
         // The deployments keep their order, even if the clocks of their authors disagree.
         var later = new Queue<RunEntry>(runs);

@@ -1,4 +1,3 @@
-using Quorum.Base.Clients.Registry;
 using Quorum.Base.Running;
 
 namespace Quorum.Features.Images;
@@ -20,36 +19,11 @@ internal static class ImageExtensions
         /// <summary>
         /// The Elasticsearch image to build. All stages share this object, so the image's source folder is read only once.
         /// </summary>
-        public PlannedImage Image => run.Results.Image ??= new(run.Context);
+        public PlannedImage Image => run.Results.Images.Planned ??= new(run.Context);
     }
 
     extension(RunResults results)
     {
-        public PlannedImage? Image
-        {
-            get => results.Of<PlannedImage>();
-            set => results.Store(value);
-        }
-
-        public BuiltImage? Built
-        {
-            get => results.Of<BuiltImage>();
-            set => results.Store(value);
-        }
-
-        public PushedImage? Pushed
-        {
-            get => results.Of<PushedImage>();
-            set => results.Store(value);
-        }
-
-        public RolledBackImage? RolledBack
-        {
-            get => results.Of<RolledBackImage>();
-            set => results.Store(value);
-        }
+        public ImageResults Images => results.Section<ImageResults>();
     }
 }
-
-/// <summary>The image that a rollback restored. While the rollback is in effect, the nodes keep it even if a new image is pushed.</summary>
-internal sealed record RolledBackImage(PushedImage Image, string Version);

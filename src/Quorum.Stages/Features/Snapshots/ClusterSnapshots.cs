@@ -191,7 +191,7 @@ internal sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoa
         : throw new StageException(
             $"Snapshot {goal.Name}/{taken.Snapshot} finished as {taken.State}: {taken.FailedShards} of {taken.Shards} shards failed."
                 + (taken.State == SnapshotStates.Partial
-                    ? $" Shards of {RestoreSelection.Listed(taken.Incomplete)} are missing from it; all other indices are saved."
+                    ? $" Shards of {Words.ShortList(taken.Incomplete)} are missing from it; all other indices are saved."
                     : "")
                 + (taken.FirstFailure is { } reason ? $" The first shard failed with: {Redaction.Shared.Apply(reason)}" : ""),
             $"find out why a shard is missing with {Advice.Status}\n"

@@ -186,7 +186,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             try
             {
                 var status = await cluster.Status.ReadAsync(run.Cancellation, capacityReader: capacityReader);
-                status = status with { Deployed = run.Results.Of<DeployedStatus>()?.Text };
+                status = status with { Deployed = run.Results.Cluster.Deployed?.Text };
                 return await WithDetailsAsync(status, cluster, run.Cancellation);
             }
             catch (NoInstanceException noInstance)

@@ -54,7 +54,7 @@ internal sealed record VerifyCommand : Command
             outcome = await OverprivilegedLogins.AddToAsync(outcome, accounts, run.Cancellation);
         }
 
-        run.Results.Store(result);
+        run.Results.Verify.Checks = result;
         return outcome;
     }
 

@@ -59,6 +59,8 @@ internal sealed partial class Headline(RunReport report)
     private string FailureText()
     {
         var failed = _stages.Find(stage => stage.Result == StageResult.Failed);
+        if (failed is null && _stages.Find(stage => stage.Result == StageResult.Incomplete) is { } incomplete)
+            return $"{CommandLabel([incomplete])} left a part undone";
         if (failed is null) return _subject.Stop == StopReason.Interrupted ? "the run was interrupted" : "the run failed";
 
         var command = CommandLabel([failed]);

@@ -107,7 +107,7 @@ internal static class HtmlReport
     private static void Stages(HtmlPage page, RunReport report)
     {
         page.Table("In the order in which they ran", ["Result", "Stage", "Time", "What"], report.Stages.Select(stage => Row(
-            stage.Result switch { StageResult.Failed => "bad", StageResult.Changed => "good", StageResult.Planned => "warn", _ => "" },
+            StyleOf(stage.Result),
             stage.Result.ToString().ToLowerInvariant(),
             stage.Stage,
             Durations.Text(stage.Duration),
@@ -117,6 +117,14 @@ internal static class HtmlReport
         foreach (var next in report.NextSteps) page.Add($"<p>{WithCommands(next.Text)}</p>");
         page.Add($"</div>");
     }
+
+    private static string StyleOf(StageResult result) => result switch
+    {
+        StageResult.Failed or StageResult.Incomplete => "bad",
+        StageResult.Changed => "good",
+        StageResult.Planned => "warn",
+        _ => "",
+    };
 
     // Digests and counts are folded away, except for a failed stage.
     private static HtmlPage What(StageOutcome stage, bool isTold)

@@ -3,6 +3,7 @@ using Quorum.Base.Clients.Git;
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
+using Quorum.Features.History;
 using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Pipeline.Plan;
@@ -17,8 +18,8 @@ internal sealed class RunJson(BuildInput input, RunReport report, RunResults res
     private static readonly JsonSerializerOptions Format =
         new(JsonFormats.HtmlEscaped) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
 
-    private readonly PlanText? _plan = results.Of<PlanText>();
-    private readonly DeploymentRecord? _history = results.Of<DeploymentRecord>();
+    private readonly PlanText? _plan = results.Plan.Text;
+    private readonly DeploymentRecord? _history = results.History.Record;
 
     public string ClusterName => report.ClusterName;
 
@@ -40,7 +41,7 @@ internal sealed class RunJson(BuildInput input, RunReport report, RunResults res
 
     public string? FailureKind => Succeeded ? null : JsonNamingPolicy.KebabCaseLower.ConvertName($"{report.Subject.FailureKind}");
 
-    public string? Image => results.Pushed?.ByDigest;
+    public string? Image => results.Images.Pushed?.ByDigest;
 
     public IEnumerable<string> RestartedSlots =>
         report.Roll?.Slots.Where(slot => slot.IsRolled).Select(slot => slot.Name) ?? report.Subject.RestartedSlots;
@@ -56,7 +57,7 @@ internal sealed class RunJson(BuildInput input, RunReport report, RunResults res
 
     public IEnumerable<DeploymentJson>? Deployments => _history?.History.Deployments.Reverse().Select(DeploymentOf);
 
-    public IEnumerable<RunEntry>? Runs => results.Of<List<RunEntry>>();
+    public IEnumerable<RunEntry>? Runs => results.History.Runs;
 
     /// <summary>Returns the object as masked text.</summary>
     public override string ToString() => Redaction.Shared.ApplyToJson(JsonSerializer.Serialize(this, Format));

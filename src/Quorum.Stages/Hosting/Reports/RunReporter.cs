@@ -35,8 +35,8 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
     /// <param name="failure">The error message of the first failed stage, or empty if no stage failed.</param>
     public RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure, DateTimeOffset now)
     {
-        var proof = results.Of<RolledCluster>()?.Proof ?? results.Of<DrillResult>()?.Proof;
-        var timeline = results.Of<RolledCluster>()?.Report?.Timeline;
+        var proof = results.Roll.Last?.Proof ?? results.Drill.Measured?.Proof;
+        var timeline = results.Roll.Last?.Report?.Timeline;
         if (timeline is not null && proof is not null) timeline = timeline with { Gaps = proof.Gaps };
 
         return new()
@@ -46,22 +46,22 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
             At = now,
             Stages = outcomes,
             Roll = timeline,
-            Infra = results.Infra?.Changes ?? results.Of<IReadOnlyList<InfraChange>>() ?? [],
-            Before = results.Of<RolledCluster>()?.Before,
-            After = results.Of<ClusterStatus>(),
+            Infra = results.Cluster.StackChanges,
+            Before = results.Roll.Last?.Before,
+            After = results.Smoke.StatusAfterRoll,
             Proof = proof,
-            Smoke = results.Of<SmokeResult>(),
+            Smoke = results.Smoke.Checks,
             Failure = failure,
             Subject = subject with
             {
                 Commit = CommitOf(settings.Root, isDeployment: subject.DeployTarget is not null),
-                DeployedCommit = results.Of<DeployedStatus>()?.Commit is { } deployed ? Checkout.ShortId(deployed) : null,
+                DeployedCommit = results.Cluster.Deployed?.Commit is { } deployed ? Checkout.ShortId(deployed) : null,
                 Findings = [.. Findings()],
                 Facts =
             [
-                .. results.Of<DriftReport>()?.Facts ?? [],
-                .. results.Of<CapacityReport>()?.Facts ?? [],
-                .. results.Of<ExpiryList>()?.Facts ?? [],
+                .. results.Smoke.Drift?.Facts ?? [],
+                .. results.Smoke.Capacity?.Facts ?? [],
+                .. results.Smoke.Expiries?.Facts ?? [],
             ],
             },
         };
@@ -69,8 +69,8 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
 
     private IEnumerable<string> Findings()
     {
-        if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return Words.Count(changes, "manual change");
-        if (results.Of<CapacityReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little free disk space";
-        if (results.Of<ExpiryList>() is { Due.Count: > 0 and var dueCount }) yield return $"{Words.Count(dueCount, "thing")} to renew";
+        if (results.Smoke.Drift is { Changes.Count: > 0 and var changes }) yield return Words.Count(changes, "manual change");
+        if (results.Smoke.Capacity?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little free disk space";
+        if (results.Smoke.Expiries is { Due.Count: > 0 and var dueCount }) yield return $"{Words.Count(dueCount, "thing")} to renew";
     }
 }

@@ -29,6 +29,8 @@ internal static class RunSummary
     {
         redaction ??= Redaction.Shared;
         WriteRuntime(console, stages, redaction);
+        foreach (var incomplete in stages.Where(stage => stage.Result == StageResult.Incomplete))
+            console.Say($"{incomplete.Stage} is incomplete: {redaction.Apply(Problem.ToException(incomplete.Undone)!.Message)}");
         foreach (var failed in stages.Where(stage => stage.Result == StageResult.Failed))
         {
             var failureHeadline = subject.StopPhrase is { } refusal
@@ -61,7 +63,7 @@ internal static class RunSummary
 
     private static Color Colour(StageResult result) => result switch
     {
-        StageResult.Failed => Color.Red,
+        StageResult.Failed or StageResult.Incomplete => Color.Red,
         StageResult.Changed => Color.Green,
         StageResult.Planned => Color.Yellow,
         _ => Color.Grey,

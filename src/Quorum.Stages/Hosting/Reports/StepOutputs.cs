@@ -5,6 +5,7 @@ using Quorum.Features.Capacity;
 using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.History;
 using Quorum.Operations.Roll;
+using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Hosting.Reports;
 
@@ -13,18 +14,18 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 {
     public void Write(RunReport report)
     {
-        if (results.Of<RolledCluster>()?.Report is { Slots.Count: > 0 } roll)
+        if (results.Roll.Last?.Report is { Slots.Count: > 0 } roll)
         {
             var digests = roll.Slots.Select(slot => slot.Digest).Where(digest => digest.Length > 0).Distinct();
             github.SetOutput("digest", string.Join(' ', digests));
             github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
         }
 
-        if (results.Of<Leavers>() is { } leavers) github.SetOutput("leavers", leavers.IssueText);
-        if (results.Of<CapacityReport>() is { } capacity) github.SetOutput("room", capacity.IssueText);
-        if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.IssueText);
-        if (results.Of<DriftReport>() is { } deployed) github.SetOutput("retentions", deployed.RetentionsText);
-        if (results.Of<ExpiryList>() is { } expiries)
+        if (results.Smoke.Leavers is { } leavers) github.SetOutput("leavers", leavers.IssueText);
+        if (results.Smoke.Capacity is { } capacity) github.SetOutput("room", capacity.IssueText);
+        if (results.Smoke.Drift is { } drift) github.SetOutput("drift", drift.IssueText);
+        if (results.Smoke.Drift is { } deployed) github.SetOutput("retentions", deployed.RetentionsText);
+        if (results.Smoke.Expiries is { } expiries)
         {
             github.SetOutput("endings", expiries.IssueText);
             github.SetOutput("deploy-due", expiries.IsDeployDue ? "true" : "false");
@@ -32,7 +33,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
         }
 
         if (results.LockedMessage is not null) github.SetOutput("busy", results.LockedMessage);
-        if (results.Of<HeldBackException>() is not null) github.SetOutput("held-back", "true");
+        if (results.IsHeldBack) github.SetOutput("held-back", "true");
         if (results.CanResume) github.SetOutput("go-on", "true");
         if (!report.Succeeded) github.SetOutput("failure", report.Failure);
         github.SetOutput("cluster", report.ClusterName);

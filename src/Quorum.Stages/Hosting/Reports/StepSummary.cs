@@ -135,6 +135,7 @@ internal static class StepSummary
         result switch
         {
             StageResult.Failed => "❌ failed",
+            StageResult.Incomplete => "❌ incomplete",
             StageResult.Changed => "✅ changed",
             StageResult.Planned => "planned, nothing changed",
             StageResult.Done => "✅ done",

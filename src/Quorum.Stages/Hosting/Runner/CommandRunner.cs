@@ -10,12 +10,14 @@ using Quorum.Features.History;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Hosting.Reports;
+using Quorum.Operations.Roll;
 using Quorum.Pipeline.BuildImage;
 using Quorum.Pipeline.Plan;
 using Quorum.Pipeline.Plan.Guards;
 using Quorum.Pipeline.ProvisionInfra;
 using Quorum.Pipeline.RollService;
 using Quorum.Pipeline.SmokeTestCluster;
+using Quorum.Rollout.Driving;
 
 namespace Quorum.Hosting.Runner;
 
@@ -29,10 +31,10 @@ internal sealed class CommandRunner : IAsyncDisposable
     private readonly IDisplay _display;
     private readonly WorkRecorder _workRecorder;
     private readonly GitAnswers _gitAnswers;
+    private readonly List<Problem> _undone = [];
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _heldLock;
     private Exception? _failure;
-    private Command? _firstIncomplete;
     private StopReason? _stopReason;
     private bool _hasChanged;
     private RunDeadline? _deadline;
@@ -87,7 +89,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         {
             var outcome = await _display.ShowAsync(
                 command, Context, output => PreviewOrExecuteAsync(command, output, interrupt), interrupt);
-            await FailForShortfallsAsync(command, interrupt);
+            FailIfIncomplete(command);
             return outcome;
         }
         catch (Exception)
@@ -116,7 +118,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// <param name="mayBeARefusal">False for a target that only checks something, or that is not Quorum's.</param>
     public Task RecordFailureAsync(string target, Exception failure, CancellationToken interrupt, bool mayBeARefusal = false)
     {
-        Results.KeepEvidenceOf(failure);
+        KeepEvidenceOf(failure);
         var isQuorumsDecision = failure.GetBaseException() is StageException and not StackException;
         var kind = failure switch
         {
@@ -170,7 +172,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         await DisposeAsync();
         _adoptedSettings = newSettings;
         Context = new(newSettings, Context.PlainClock);
-        Results.ExistingCluster = null;
+        Results.Cluster.Existing = null;
     }
 
     private async Task<StageOutcome> PreviewOrExecuteAsync(Command command, IOutput output, CancellationToken interrupt)
@@ -193,7 +195,7 @@ internal sealed class CommandRunner : IAsyncDisposable
             var unused = command.Name == _plan.LastOrDefault(each => each.AcceptsAllowOption)?.Name
                 ? run.Settings.Consent.UnusedWarnings
                 : [];
-            return outcome.Warn(unused);
+            return outcome.Warn(unused).Concluded();
         }
         catch (Exception failure)
         {
@@ -203,7 +205,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
             await _workRecorder.FailAsync(command, run, failure);
             await ReleaseLockAsync();
-            Results.Store(HeldBackException.FindIn(failure) ?? Results.Of<HeldBackException>());
+            Results.IsHeldBack |= HeldBackException.FindIn(failure) is not null;
             _failure = failure;
             throw;
         }
@@ -214,16 +216,28 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
     }
 
-    /// <summary>After the run's last command, fails the first command that had to leave a part of its work undone.</summary>
-    private async Task FailForShortfallsAsync(Command finished, CancellationToken interrupt)
+    /// <summary>
+    /// Fails the run if a part of its work was left undone. Only a deployment's later stages and a smoke test still run, because any
+    /// other target could build on what is missing, such as the data of a restore.
+    /// </summary>
+    private void FailIfIncomplete(Command finished)
     {
-        if (Context.Shortfalls.ToException() is not { } failure) return;
-
-        _firstIncomplete ??= finished;
-        if (finished.Name != _plan[^1].Name) return;
+        var next = _plan.SkipWhile(each => each.Name != finished.Name).ElementAtOrDefault(1);
+        var isDeploying = finished.DeployTarget is not null && next?.DeployTarget is not null;
+        var mayContinue = isDeploying || (next is SmokeCommand && !HasOtherTargets);
+        if (mayContinue || Problem.ToException(_undone) is not { } failure) return;
 
         FirstFailure ??= FailureKind.Incomplete;
-        await _display.ShowAsync(_firstIncomplete, Context, _ => throw failure, interrupt);
+        throw new StageException(failure.Message, failure.Remedy);
+    }
+
+    /// <summary>Keeps a failed command's findings for the report.</summary>
+    private void KeepEvidenceOf(Exception failure)
+    {
+        if (failure is RollLockedException) Results.LockedMessage = failure.Message;
+        if (failure is StageException { Evidence: RolledCluster roll }) Results.Roll.Last = roll;
+        if (failure is StageException { Evidence: SmokeResult smoke }) Results.Smoke.Checks = smoke;
+        if (failure is StageException { Evidence: VerifyResult verify }) Results.Verify.Checks = verify;
     }
 
     /// <summary>The change does not wait for its record, which would cost each command a round trip.</summary>
@@ -249,9 +263,12 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         var work = await _workRecorder.OpenAsync(command, run);
         var outcome = await RunWithDeadlineAsync(command, run with { Work = work });
-        outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome);
+        _undone.AddRange(outcome.Undone);
+
+        var result = _undone is [] ? HistoryEntry.Completed : $"{HistoryEntry.Completed}, but a part was left undone";
+        outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome, result);
         outcome = await _workRecorder.CloseAsync(command, run, outcome);
-        await Context.Runs.EndAsync(HistoryRecorder.SuccessOf(Context));
+        await Context.Runs.EndAsync(result);
 
         var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
         if (next is not { HoldsLock: true }) await ReleaseLockAsync();
@@ -321,7 +338,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         await new BootstrapFlagRepair(Context, run.Progress).TryRestoreAsync(interrupt);
 
         // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.
-        Results.ExistingCluster = null;
+        Results.Cluster.Existing = null;
     }
 
     private async Task RequireFreeLockAsync(CancellationToken interrupt)

@@ -17,21 +17,16 @@ internal sealed class HistoryRecorder(IReadOnlyList<Command> plan)
     /// <summary>
     /// Marks the run's history entry as completed, unless a roll follows later in the run. The caller must hold the lock.
     /// </summary>
-    public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
+    public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome, string result)
     {
         var rollFollows = plan.SkipWhile(each => each.Name != command.Name).Skip(1).Any(each => each is RollServiceCommand);
         if (!command.HoldsLock || rollFollows || run.Context.Deployed.Entry is not { Result: null } entry) return outcome;
 
-        var isRefused = run.Results.Of<HeldBackException>() is not null;
-        await run.Context.Deployed.CloseAsync(isRefused ? RefusedResult : SuccessOf(run.Context), run.Cancellation);
+        await run.Context.Deployed.CloseAsync(run.Results.IsHeldBack ? RefusedResult : result, run.Cancellation);
         if (!entry.IsListed) return outcome;
 
         return outcome.With($"Deployment {entry.Number}", Words.List(entry.Lines(), MaxChangesReported, none: "no changes"));
     }
-
-    /// <summary>Returns the result of a command that did not fail itself.</summary>
-    public static string SuccessOf(StageContext context) =>
-        context.Shortfalls.ToException() is null ? HistoryEntry.Completed : $"{HistoryEntry.Completed}, but a part was left undone";
 
     /// <summary>Records that a target did not succeed, for the run's deployment and for the target's own entry.</summary>
     /// <param name="mayTakeLock">False if the lock is known to be busy, or the process is about to exit.</param>

@@ -46,7 +46,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         if (_currentWork is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
 
         var tookOverEarlierWork = work.HandledAs(WorkHandling.Resumes).Count + work.HandledAs(WorkHandling.Supersedes).Count > 0;
-        var cluster = run.Results.Cluster;
+        var cluster = run.Results.Cluster.Newest;
         if (tookOverEarlierWork && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
 
         await work.FinishAsync();
@@ -85,7 +85,8 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         // Some previews work without AWS credentials, so check SSM for unfinished work only if the preview already uses AWS.
-        var usesAws = run.Results.ExistingCluster is not null || (command.DeployTarget is not null && run.Results.Image is not null);
+        var hasPlannedImage = command.DeployTarget is not null && run.Results.Images.Planned is not null;
+        var usesAws = hasPlannedImage || run.Results.Cluster.Existing is not null;
         if (!command.IsRecorded || !usesAws) return outcome;
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
 

@@ -66,7 +66,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         var result = await exercise.RunAsync(run.Cancellation);
 
         run.Context.Reports.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
-        run.Results.Store(result);
+        run.Results.Drill.Measured = result;
         return StageOutcome.Changed(
             Name,
             $"{result}",

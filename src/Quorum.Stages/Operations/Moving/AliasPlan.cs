@@ -89,7 +89,7 @@ internal sealed class AliasPlan
 
         var refusal = writeIndex is not null && notYetMoved.Contains(writeIndex) && mirrorsOldAlias ? " and refuses writes" : "";
         Limitations.Add($"the alias {alias} returns incomplete results{refusal} on this cluster "
-            + $"until you also move its remaining indices: {RestoreSelection.Listed(notYetMoved)}");
+            + $"until you also move its remaining indices: {Words.ShortList(notYetMoved)}");
     }
 
     /// <summary>
@@ -123,7 +123,7 @@ internal sealed class AliasPlan
         var body = new JsonObject { ["actions"] = new JsonArray([.. conflicts.Select(index => Action("remove", index, alias, []))]) };
         var removeCommand = Superuser.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
         Remedy remedy = $"if no application needs the alias on this cluster, remove it: {removeCommand}";
-        return new(alias, $"this alias of the old cluster already exists here, and points to {RestoreSelection.Listed(conflicts)}", remedy);
+        return new(alias, $"this alias of the old cluster already exists here, and points to {Words.ShortList(conflicts)}", remedy);
     }
 
     private bool HasMoved(string index) =>

@@ -4,6 +4,7 @@ using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Sharing;
 using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
 using Quorum.Operations.Restore.Steps;
 
 namespace Quorum.Operations.Moving;
@@ -78,8 +79,8 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
     {
         if (refusal is null) return;
 
-        var settings = RestoreSelection.Listed(changes.Select(change => change.Setting));
-        warn($"the old cluster's value of {settings} could not be applied to {RestoreSelection.Listed(IndicesOf(changes))}: {refusal}");
+        var settings = Words.ShortList(changes.Select(change => change.Setting));
+        warn($"the old cluster's value of {settings} could not be applied to {Words.ShortList(IndicesOf(changes))}: {refusal}");
     }
 
     private static IEnumerable<string> IndicesOf(List<Change> changes) => changes.Select(change => change.Index).Distinct();

@@ -65,12 +65,12 @@ internal sealed class FinalComparison(
         {
             var batches = ElasticsearchClient.InBatches(indices);
             var counts = await Concurrently.SelectAsync(batches, batch => client.CountAsync(batch, cancellation), cancellation);
-            return $"{RestoreSelection.Listed(indices)}: {Words.Count(counts.Sum(), "document")}";
+            return $"{Words.ShortList(indices)}: {Words.Count(counts.Sum(), "document")}";
         }
         catch (ElasticsearchException failure)
         {
             // Applications already use the indices, and may have closed or deleted one. The counts are only printed.
-            return $"{RestoreSelection.Listed(indices)}: not counted ({failure.Reason})";
+            return $"{Words.ShortList(indices)}: not counted ({failure.Reason})";
         }
     }
 }

@@ -62,7 +62,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
             else if (id.Kind == Kind.Pipeline)
                 LastRoundObstacles.AddRange(obstacles);
             else
-                Warnings.Add($"{what} used by {RestoreSelection.Listed(dependents)}; {FixFor(id)}");
+                Warnings.Add($"{what} used by {Words.ShortList(dependents)}; {FixFor(id)}");
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         if (maybeModified.Count == 0) return;
 
         throw new MoveRefusedException(
-            $"Nothing was deleted, because {RestoreSelection.Listed(maybeModified)} may hold writes that only this cluster has.",
+            $"Nothing was deleted, because {Words.ShortList(maybeModified)} may hold writes that only this cluster has.",
             $"to keep that data and delete only the other copied indices, "
                 + $"run {UnfinishedMove.KeepAdvice(maybeModified)}, then run {Advice.Rerun}");
 
@@ -78,7 +78,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
     private async Task<StageOutcome> DeleteAsync(UnfinishedMove move)
     {
         await client.DeleteIndicesAsync(move.Indices, run.Cancellation);
-        return StageOutcome.Changed(Name, $"gave the move up, and deleted {RestoreSelection.Listed(move.Indices)} from this cluster");
+        return StageOutcome.Changed(Name, $"gave the move up, and deleted {Words.ShortList(move.Indices)} from this cluster");
     }
 
     private async Task<StageOutcome> KeepAsync(UnfinishedMove move, List<IndexSettings> copies)

@@ -71,7 +71,7 @@ internal sealed record MoveInCommand(
             var problems = await check.RunAsync([.. moved]);
             var declared = await IndexStore.OpenAsync(run.Context, run.Cancellation);
             problems.AddRange(await new DeclaredResult(run, client, declared, [.. moved]).RecordAndCheckAsync());
-            return ResultCheck.Conclude(run, outcome, problems, (message, remedy) => new MoveRefusedException(message, remedy));
+            return outcome.WithProblems(problems);
         }
         catch (MoveRefusedException refusal) when (RestoredLifecycles.MayResumeIlmAfter(run, refusal))
         {

@@ -26,6 +26,6 @@ internal sealed class MoveRefusedException(string message, Remedy remedy) : Stag
 
         static Remedy RemedyOf(IEnumerable<Obstacle> group) => $"{NamesOf(group)}: {group.First().Remedy}";
 
-        static string NamesOf(IEnumerable<Obstacle> group) => RestoreSelection.Listed(group.Select(obstacle => obstacle.Index));
+        static string NamesOf(IEnumerable<Obstacle> group) => Words.ShortList(group.Select(obstacle => obstacle.Index));
     }
 }

@@ -47,7 +47,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     public async Task<StageOutcome> PreviewAsync()
     {
         var (plan, _) = await PlanAsync(isPreview: true, knownIndices: null);
-        var pending = plan.IndicesToRestore is [] ? "no new documents" : RestoreSelection.Listed(plan.IndicesToRestore);
+        var pending = plan.IndicesToRestore is [] ? "no new documents" : Words.ShortList(plan.IndicesToRestore);
         var summary = $"would restore {pending} from snapshot {plan.Snapshot.Snapshot}";
         return StageOutcome.Planned(Name, summary).With([.. _warnings]).Warn(plan.Gaps);
     }
@@ -126,7 +126,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         findings.Limitations.ForEach(Warn);
         foreach (var indices in findings.LastRoundProblems.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
-            Warn($"--move-last will fail for {RestoreSelection.Listed(indices)}: {indices.Key}; "
+            Warn($"--move-last will fail for {Words.ShortList(indices)}: {indices.Key}; "
                 + $"MoveIn --dry-run lists such problems with their fixes");
         return (plan, findings);
     }
@@ -154,7 +154,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         var withoutReplicas = copies.Where(index => index["index.number_of_replicas"] == "0").Select(index => index.Name).ToList();
         if (withoutReplicas.Count > 0)
-            Warn($"{RestoreSelection.Listed(withoutReplicas)} had no replica on the old cluster, so none was added here");
+            Warn($"{Words.ShortList(withoutReplicas)} had no replica on the old cluster, so none was added here");
         if (old is not null) return;
 
         await SurplusReplicas.RemoveAsync(client, plan.Target, copies, Warn, run.Cancellation);
@@ -176,7 +176,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         var pending = plan.IndicesToRestore;
         var size = Words.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
-        var copiedText = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
+        var copiedText = pending.Count == 0 ? "nothing" : $"{size} of {Words.ShortList(pending)}";
         var outcome = pending.Count + resyncedIndices.Count + plan.DeletedAtSource.Count == 0
             ? StageOutcome.Unchanged(Name, $"the selected indices are already up to date with snapshot {plan.Snapshot.Snapshot}")
             : StageOutcome.Changed(Name, $"the round took {ElapsedText}, and copied {copiedText}");
@@ -212,7 +212,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await AllowWritesAsync(indices);
 
         foreach (var line in await comparison.ReportLinesAsync()) run.Output.Say(line);
-        var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
+        var writable = Words.ShortList(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
         return await ReportCompletionAsync($"the last round took {ElapsedText}; ready for writes: {writable}");
     }
 
@@ -244,7 +244,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         var aliases = await client.AliasesAsync(run.Cancellation);
         var movedAliases = aliases.Where(alias => alias.Value.Any(request.Selects)).Select(alias => alias.Key);
-        run.Output.Say($"Aliases: {RestoreSelection.Listed(movedAliases)}");
+        run.Output.Say($"Aliases: {Words.ShortList(movedAliases)}");
 
         return StageOutcome.Changed(Name, summary).Advising(
             $"the old cluster's users were not moved: in cluster/, declare a user with a role for these indices, "

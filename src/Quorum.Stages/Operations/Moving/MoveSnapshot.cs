@@ -20,7 +20,7 @@ internal static class MoveSnapshot
         if (selected.Count == 0)
         {
             var nameClause = request.Snapshot is null ? "" : $" named {request.Snapshot}";
-            var finishedNames = RestoreSelection.Listed(finished.Select(each => each.Snapshot));
+            var finishedNames = Words.ShortList(finished.Select(each => each.Snapshot));
             var choices = finished.Any() ? $" Its finished snapshots, newest first: {finishedNames}." : "";
             throw new MoveRefusedException(
                 $"{request.From} has no finished snapshot{nameClause}.{choices}",
@@ -59,9 +59,9 @@ internal static class MoveSnapshot
         var unmatched = request.Indices.Where(pattern => !availableNames.Exists(name => RestoreSelection.Matches(pattern, name))).ToList();
         if (unmatched.Count == 0 && availableNames.Exists(request.Selects)) return;
 
-        var missingText = unmatched.Count == 0 ? "left to move after the exclusions" : RestoreSelection.Listed(unmatched);
+        var missingText = unmatched.Count == 0 ? "left to move after the exclusions" : Words.ShortList(unmatched);
         throw new MoveRefusedException(
-            $"Snapshot {snapshot.Snapshot} has no index {missingText}. You can choose from: {RestoreSelection.Listed(availableNames)}.",
+            $"Snapshot {snapshot.Snapshot} has no index {missingText}. You can choose from: {Words.ShortList(availableNames)}.",
             "correct --move-indices or --move-except, or choose another snapshot with --move-snapshot");
     }
 
@@ -71,7 +71,7 @@ internal static class MoveSnapshot
         if (missing.Count == 0) return;
 
         throw new MoveRefusedException(
-            $"The newest snapshot, {chosen.Snapshot}, lacks {RestoreSelection.Listed(missing)}, which older snapshots contain.",
+            $"The newest snapshot, {chosen.Snapshot}, lacks {Words.ShortList(missing)}, which older snapshots contain.",
             $"take a snapshot of all indices on the old cluster; or, to move without the missing indices, "
                 + $"choose this snapshot explicitly: {Advice.Rerun.With("--move-snapshot", chosen.Snapshot)}");
     }

@@ -68,7 +68,7 @@ internal sealed class MovedIndices(
 
         var refused = new List<Obstacle>();
         foreach (var group in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartRestoreAsync(plan, [.. group]));
-        progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: RestoreSelection.Listed(pending)));
+        progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: Words.ShortList(pending)));
         if (refused.Count > 0) await ReopenAsync();
         else await client.WaitAsync("wait_for_status=green", GreenWaitTimeout, cancellation, pending[0]);
 

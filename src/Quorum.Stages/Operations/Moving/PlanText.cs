@@ -35,7 +35,7 @@ internal static class PlanText
         ];
         foreach (var (verb, names, why) in groups)
         {
-            if (names.Except(blockedIndices).ToList() is [_, ..] shown) yield return $"  {verb,-7} {Listed(shown)}: {why}";
+            if (names.Except(blockedIndices).ToList() is [_, ..] shown) yield return $"  {verb,-7} {Words.ShortList(shown)}: {why}";
         }
 
         yield return "  Templates, pipelines, policies, scripts, synonym sets, users and roles are not moved: declare them in cluster/.";
@@ -47,7 +47,8 @@ internal static class PlanText
         yield return "  - You get no warning about boosts in mappings, which Elasticsearch 8.0 and later ignore.";
         yield return "  - The last round restores even unchanged indices again, which lengthens the pause in writes.";
         if (!plan.RestoresAliases)
-            yield return $"  - No aliases are restored, as they may conflict with this cluster's aliases: {Listed(plan.AliasesInUse)}.";
+            yield return "  - No aliases are restored, as they may conflict with this cluster's aliases: "
+                + $"{Words.ShortList(plan.AliasesInUse)}.";
     }
 
     /// <summary>Returns warnings about what the migration omits or changes, such as closed indices and data streams.</summary>
@@ -64,7 +65,7 @@ internal static class PlanText
         foreach (var setting in unknownSettings)
         {
             var indices = plan.Originals.Where(index => index.Definition[setting] is not null).Select(index => index.Name);
-            yield return $"this cluster's nodes do not know the setting {setting}, so it is removed from {Listed(indices)}";
+            yield return $"this cluster's nodes do not know the setting {setting}, so it is removed from {Words.ShortList(indices)}";
         }
 
         foreach (var limitation in BehaviourWarnings(plan).Concat(new AliasPlan(plan, old).Limitations)) yield return limitation;

@@ -38,10 +38,7 @@ internal sealed class FolderAfterRestore(RestoreSession session)
     public async Task<StageOutcome> ApplyAsync(StageOutcome outcome)
     {
         if (FindRefusal(Run) is { } refusal)
-        {
-            session.Problems.Add(new($"cluster/ was not applied, because {refusal.What}", EndingInDeploy(refusal.Remedy)));
-            return outcome;
-        }
+            return outcome.WithProblems(new Problem($"cluster/ was not applied, because {refusal.What}", EndingInDeploy(refusal.Remedy)));
 
         try
         {
@@ -49,8 +46,8 @@ internal sealed class FolderAfterRestore(RestoreSession session)
         }
         catch (StageException failure) when (IsRefusal(failure))
         {
-            session.Problems.Add(new(failure.Message, failure is HeldBackException ? failure.Remedy : EndingInDeploy(failure.Remedy)));
-            return outcome;
+            var remedy = failure is HeldBackException ? failure.Remedy : EndingInDeploy(failure.Remedy);
+            return outcome.WithProblems(new Problem(failure.Message, remedy));
         }
     }
 
@@ -70,8 +67,7 @@ internal sealed class FolderAfterRestore(RestoreSession session)
         var baseline = new RestoreBaseline(session.Record?.RetentionBaseline, ClusterDeclarations.HashOf(Run.Context.Desired.Declared));
         var declarations = new ClusterDeclarations(Run.Context) { Restore = baseline };
         outcome = await declarations.ApplyAsync(session.Cluster, outcome, Run.Progress, Run.Cancellation);
-        if (declarations.DescribeWithheld([]) is { } withheld) session.Problems.Add(withheld);
-        return outcome;
+        return outcome.WithProblems(declarations.DescribeWithheld([]));
     }
 
     /// <summary>After any other failure, the restore stays unfinished, so that running it again applies the folder.</summary>

@@ -63,7 +63,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
         var indicesToBlock = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
         var stoppedClientsClause = indicesToBlock is []
             ? ""
-            : $", and the clients that write to {RestoreSelection.Listed(indicesToBlock)} are stopped";
+            : $", and the clients that write to {Words.ShortList(indicesToBlock)} are stopped";
         throw new StageException(
             $"Nothing was changed: restoring the lost shards {shards} needs your confirmation. "
                 + "It would permanently discard everything written to those shards after the snapshot.",
@@ -91,7 +91,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
     {
         if (_skipped.Count == 0) return null;
 
-        var names = RestoreSelection.Listed(_skipped.Select(skipped => skipped.Name));
+        var names = Words.ShortList(_skipped.Select(skipped => skipped.Name));
         var reasons = string.Concat(_skipped.Select(skipped => $"{Environment.NewLine}  {skipped.Problem.What}"));
         var remedies = _skipped.Select(skipped => skipped.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
         return new($"These indices were not repaired: {names}{reasons}", Remedy.Join(remedies));

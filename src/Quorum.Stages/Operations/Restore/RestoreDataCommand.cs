@@ -104,11 +104,11 @@ internal sealed record RestoreDataCommand(
     /// Hands the indices back to ILM, and checks the result. That comes last, because the indices are verified by now, and
     /// <c>cluster/</c> has replaced the snapshot's policies and templates.
     /// </summary>
-    /// <exception cref="StageException">The result is incomplete or unsafe. Repeating the restore would not change that.</exception>
     private async Task<StageOutcome> FinishAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans, StageOutcome outcome)
     {
-        var (run, problems) = (session.Run, session.Problems);
-        problems.AddRange(await new LiveRetentions(session).CheckAsync(session.Record, plans?.Expected ?? []));
+        var run = session.Run;
+        outcome = outcome.WithProblems(inPlace.DescribeUnrepaired(), plans?.DescribeUnavailable(session.Repository));
+        outcome = outcome.WithProblems(await new LiveRetentions(session).CheckAsync(session.Record, plans?.Expected ?? []));
         outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).ResumePoliciesAsync());
 
         var check = new ResultCheck(session.Client, run.Cancellation)
@@ -117,14 +117,12 @@ internal sealed record RestoreDataCommand(
             IsLikeItsOriginal = inPlace.Repaired.Contains,
             DescribeMissing = missing => plans?.DescribeMissing(missing) ?? [],
         };
-        problems.AddRange([.. await check.RunAsync([.. inPlace.Repaired, .. plans?.Expected ?? []]), .. plans?.Gaps ?? []]);
+        List<Problem> problems = [.. await check.RunAsync([.. inPlace.Repaired, .. plans?.Expected ?? []]), .. plans?.Gaps ?? []];
         if (plans is not null) problems.AddRange(await new NeededDefinitions(session).CheckAsync(plans));
         var declared = new DeclaredResult(run, session.Client, session.Declared, [.. plans?.Expected ?? []]) { Prefix = Request.Prefix };
         problems.AddRange(await declared.RecordAndCheckAsync());
         await session.ClearRecordAsync();
-
-        Problem?[] all = [inPlace.DescribeUnrepaired(), plans?.DescribeUnavailable(session.Repository), .. problems];
-        return ResultCheck.Conclude(run, outcome, all, (message, remedy) => new StageException(message, remedy));
+        return outcome.WithProblems(problems);
     }
 
     /// <summary>
@@ -231,14 +229,15 @@ internal sealed record RestoreDataCommand(
         return await names.ResolveAsync(Request, target.Oldest);
     }
 
-    private async Task<StageOutcome> RepairOnlyAsync(RestoreSession session, InPlaceRestore inPlace)
+    private static async Task<StageOutcome> RepairOnlyAsync(RestoreSession session, InPlaceRestore inPlace)
     {
         await inPlace.RunAsync();
-        if (inPlace.ResultLines is []) return StageOutcome.Unchanged(Name, "nothing is left to restore").With([.. session.Warnings]);
-
-        return StageOutcome.Changed(Name, string.Join("; ", inPlace.ResultLines), ("Snapshot", inPlace.Plan.Snapshots))
-            .With([.. session.Warnings]);
+        var summary = string.Join("; ", inPlace.ResultLines);
+        return summary is "" ? session.Outcome : Changed(session, summary, inPlace.Plan.Snapshots);
     }
+
+    private static StageOutcome Changed(RestoreSession session, string summary, string snapshot) =>
+        session.Outcome.With("Snapshot", snapshot) with { Result = StageResult.Changed, Summary = summary };
 
     private async Task<StageOutcome> RestoreAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans plans)
     {
@@ -277,7 +276,7 @@ internal sealed record RestoreDataCommand(
         string[] results = proofs.Count == 0 ? [.. repaired] : [.. repaired, RestoreProof.Summary(proofs)];
         var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
         var proofFacts = shown.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
-        var outcome = StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot)).With([.. proofFacts, .. session.Warnings]);
+        var outcome = Changed(session, summary, record.Snapshot).With([.. proofFacts]);
         if (Request is not { IsWholeCluster: true, From: not null }) return outcome;
 
         return outcome.Advising($"for each application's new address, CA and login: {Advice.FirstApplication}");
@@ -321,9 +320,9 @@ internal sealed record RestoreDataCommand(
         var mismatchedIndices = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
         if (mismatchedIndices.Count == 0) return;
 
-        session.Problems.Add(new(
+        session.Note(new Problem(
             $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
-                + $"{RestoreSelection.Listed(mismatchedIndices)}.",
+                + $"{Words.ShortList(mismatchedIndices)}.",
             "if clients have written to these indices since the restore, the difference is expected; "
                 + "otherwise, do not rely on this snapshot: restore the indices from another snapshot under new names"));
     }

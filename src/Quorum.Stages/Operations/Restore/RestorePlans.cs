@@ -83,7 +83,7 @@ internal sealed record RestorePlans(
         let lost = plan.Indices.Concat(plan.DeletedMembers).Where(index => missing.Contains(index.As)).ToList()
         where lost.Count > 0
         select new Problem(
-            $"The restore has finished, but {RestoreSelection.Listed(lost.Select(index => index.As))} is missing. "
+            $"The restore has finished, but {Words.ShortList(lost.Select(index => index.As))} is missing. "
                 + "It was not a part of its data stream, or something deleted it during the restore, such as the stream's retention.",
             $"if you need it, restore it alone: {plan.CommandFor(lost.Select(index => index.Name), plan.Snapshot.Snapshot)}");
 
@@ -92,7 +92,7 @@ internal sealed record RestorePlans(
     {
         if (Choice.NotInAnySnapshot is []) return null;
 
-        var missingNames = RestoreSelection.Listed(Choice.NotInAnySnapshot);
+        var missingNames = Words.ShortList(Choice.NotInAnySnapshot);
         return new(
             $"Restored {this}. But {missingNames} could not be restored: none of the selected snapshots has a complete copy.",
             $"check the name, or index the data again from its source; "

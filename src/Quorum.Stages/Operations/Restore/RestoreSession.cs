@@ -67,10 +67,8 @@ internal sealed class RestoreSession
     /// <summary>True if an earlier run of the same request may already have done some or all of the restore.</summary>
     public bool IsResuming { get; private set; }
 
-    public List<KeyValuePair<string, string>> Warnings { get; } = [];
-
-    /// <summary>The problems that do not stop the restore. Those that are not warnings make it fail at its end.</summary>
-    public List<Problem> Problems { get; } = [];
+    /// <summary>The warnings and the unfinished parts that the steps have found so far.</summary>
+    public StageOutcome Outcome { get; private set; } = StageOutcome.Unchanged("RestoreData", "nothing is left to restore");
 
     public bool IsFromOwnRepository => Source is null;
 
@@ -294,7 +292,10 @@ internal sealed class RestoreSession
         Record = record;
     }
 
-    public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
+    public void Warn(string text) => Note(Problem.Warning(text));
+
+    /// <summary>Adds problems that do not stop the restore to its outcome.</summary>
+    public void Note(params IEnumerable<Problem> problems) => Outcome = Outcome.WithProblems(problems);
 
     private static async Task<RestoreRecord?> ReadRecordsAsync(CommandRun run) =>
         RestoreRecord.Parse(await run.Context.Records.ReadAsync(RecordName.Restore, run.Cancellation));

@@ -25,8 +25,8 @@ internal sealed class RestoredAccess(RestoreSession session, RestorePlan plan, R
         if (!isRestoredAsAsked) WarnOfRoles(reverted, before);
 
         var tokens = new RestoredTokens(session.Client, before, restored);
-        session.Problems.AddRange(await tokens.DeleteRevivedAsync(isRestoredAsAsked, Cancellation));
-        session.Problems.AddRange(await session.Keys!.InvalidateRevivedAsync(record, isFromThisCluster, Cancellation));
+        session.Note(await tokens.DeleteRevivedAsync(isRestoredAsAsked, Cancellation));
+        session.Note(await session.Keys!.InvalidateRevivedAsync(record, isFromThisCluster, Cancellation));
         foreach (var warning in await session.Logins!.ReapplyAsync(before, isFromThisCluster, ChoosePasswordAsync, Cancellation))
             session.Warn(warning);
 

@@ -57,7 +57,7 @@ internal sealed class RestoredUsers(RestoreSession session)
         await session.Client.DisableUserAsync(user, Cancellation);
 
         var enabling = Superuser.Curl("PUT", $"/_security/user/{Uri.EscapeDataString(user)}/_enable");
-        session.Problems.Add(Problem.Warning(
+        session.Note(Problem.Warning(
             $"the restored user {user} is disabled, because {reason}",
             $"if {user} should work again, repeat any change to its password and roles, then enable it: {enabling}"));
     }
@@ -72,9 +72,9 @@ internal sealed class RestoredUsers(RestoreSession session)
         var what = "these restored users work, although some may have been deleted, disabled or changed after the snapshot: "
             + Words.List(names.Order(StringComparer.Ordinal));
         Remedy remedy = $"disable each user who should not work: {Superuser.Curl("PUT", "/_security/user/NAME/_disable")}";
-        session.Problems.Add(isRestoredAsAsked
+        session.Note(isRestoredAsAsked
             ? Problem.Warning(what, remedy)
-            : new($"The interrupted restore did not record which users worked before it, so {what}", remedy));
+            : new Problem($"The interrupted restore did not record which users worked before it, so {what}", remedy));
     }
 
     private async Task<List<NativeUser>> ReadUsersAsync()

@@ -36,7 +36,7 @@ internal sealed class StateRestore(RestoreSession session)
     {
         var lines = new List<string>();
         if (plan.Target.Placeholders.Count > 0)
-            lines.Add($"  delete  the empty {RestoreSelection.Listed(plan.Target.Placeholders)}, to be replaced from the snapshot");
+            lines.Add($"  delete  the empty {Words.ShortList(plan.Target.Placeholders)}, to be replaced from the snapshot");
         if (plan.Features.Count == 0 || session.Record is { HasState: true }) return new(lines, NeedsConfirm: false);
 
         await RequireFinishableAsync(plan);
@@ -198,7 +198,7 @@ internal sealed class StateRestore(RestoreSession session)
         catch (StageException failure)
         {
             Remedy remedy = $"when the repository works, set it up again with its snapshot policies: {Advice.Snapshot}";
-            session.Problems.Add(new(failure.Message, remedy) { IsWarning = arePoliciesBack });
+            session.Note(new Problem(failure.Message, remedy) { IsWarning = arePoliciesBack });
         }
     }
 

@@ -4,6 +4,7 @@ using Quorum.Base.Cluster.Security;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
+using Quorum.Base.Stack;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.Status;
 using Quorum.Foundation;
@@ -71,7 +72,7 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>Applies <c>infra/</c> again to delete the removed slots, after they have been drained and stopped.</summary>
-    public async Task<ProvisionedCluster> RemoveAsync(
+    public async Task<ProvisionResult> RemoveAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         context.Facts.Discard();
@@ -84,8 +85,7 @@ internal sealed class LeavingSlots(StageContext context)
         await WriterProof.RemoveAbandonedAsync(client, cancellation);
 
         var update = new StackUpdate(context, progress);
-        var result = await update.RunAsync(new SlotGuard(context), SettingsWithoutDrainedAsync, cancellation);
-        return new ProvisionedCluster(context, result.Outputs);
+        return await update.RunAsync(new SlotGuard(context), SettingsWithoutDrainedAsync, cancellation);
 
         // Check the slots again: if this run stalled until its lock expired, another run may have changed them.
         async Task<QuorumSettings> SettingsWithoutDrainedAsync(InfraOutputs? deployed, CancellationToken token)

@@ -34,7 +34,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var roll = new ProvedRoll(run.Context, cluster);
         var policies = RollPolicies.For(run.Settings);
         var (outcome, rolled) = await roll.RunAsync(Name, selection.Goal, policies, run.Progress, run.Cancellation);
-        run.Results.Store(rolled);
+        run.Results.Roll.Last = rolled;
 
         // Replace the bastion last, because the roll connects to the cluster through it.
         if (selection.BastionToReplace is { } bastion)

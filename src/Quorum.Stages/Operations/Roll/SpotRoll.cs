@@ -29,7 +29,7 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         {
             (var moved, rolled) = await RunAsync(outcome.Stage, movable);
             var summaryPrefix = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
-            outcome = outcome.With([.. moved.Facts.Except(outcome.Facts)]);
+            outcome = outcome.With([.. moved.Facts.Except(outcome.Facts)]).WithProblems(moved.Undone);
             outcome = outcome with { Result = StageResult.Changed, Summary = $"{summaryPrefix}Spot {moved.Summary}" };
         }
 
@@ -45,13 +45,11 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
 
         // The slots now run On-Demand, so record that in the Pulumi stack. If the user ran only RollService, which must not change the
         // infrastructure, leave this to the next ProvisionInfra.
-        if (run.Results.Infra is not null)
-        {
-            var update = new StackUpdate(run.Context, run.Progress);
-            await update.RunAsync(new SlotGuard(run.Context), new LeavingSlots(run.Context).SettingsWithLeavingAsync, run.Cancellation);
-        }
+        if (!run.Results.Cluster.IncludesTheStack) return moved;
 
-        return moved;
+        var update = await new StackUpdate(run.Context, run.Progress)
+            .RunAsync(new SlotGuard(run.Context), new LeavingSlots(run.Context).SettingsWithLeavingAsync, run.Cancellation);
+        return moved with { Outcome = moved.Outcome.WithProblems(update.Outcome.Undone) };
     }
 
     private async Task<Goal> GoalAsync(IReadOnlyList<SpotSlot> slots)

@@ -45,7 +45,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             if (result.Changes.Count > 0) await context.Aws.Changes.NotifyAsync(Change.Lasting);
             await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
 
-            var outcome = deferredVolumes.AddShortfallTo(result.Outcome);
+            var outcome = result.Outcome.WithProblems(deferredVolumes.DescribeUndone());
             if (await new SlotDnsRecords(context, progress, cancellation).WriteMissingAsync() is { } warning)
                 outcome = outcome.Warn(warning) with { Result = StageResult.Changed };
             return result with { Outcome = outcome };

@@ -44,7 +44,7 @@ internal sealed record WipeDecision(Goal CurrentGoal, int Slot)
         var soleCopyShards = cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(Slot))).ToList();
         return soleCopyShards.Count == 0
             ? null
-            : $"it may hold the only copy of {RestoreSelection.Listed(soleCopyShards.Select(shard => $"{shard}"))}";
+            : $"it may hold the only copy of {Words.ShortList(soleCopyShards.Select(shard => $"{shard}"))}";
     }
 
     private static Remedy CheckStatusAdvice => $"check the slots with {Advice.Status}";

@@ -53,7 +53,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
         var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
-        run.Results.Store(rolled);
+        run.Results.Roll.Last = rolled;
 
         var version = $"{SlotIn(goal).Version}";
         var configuredVersion = run.Settings.ElasticsearchVersion;

@@ -142,7 +142,7 @@ internal sealed record RenewDueCommand : Command
 
         var running = new RunningRevisions(cluster);
         var (outcome, rolled) = await (withSecrets ? running.RollAsync(run, Name) : RollRenewedAsync());
-        run.Results.Store(rolled);
+        run.Results.Roll.Last = rolled;
         return outcome;
 
         async Task<StageRun<RolledCluster>> RollRenewedAsync()

@@ -45,7 +45,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         if (reply?.Trim().ToLowerInvariant() is not ("y" or "yes"))
             throw new StageException("Nothing was rolled back, because you did not confirm.", RevertAdvice);
 
-        run.Results.Store(new Confirmation(lines));
+        run.Results.Roll.ConfirmedRollback = lines;
         run.Context.Facts.Discard();
     }
 
@@ -69,7 +69,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         foreach (var line in rollback.RestoreSecretsAdvice) run.Output.Say($"Secure settings keep their current values; {line}");
 
         var (outcome, rolled) = await rollback.RunAsync(run, Name, EcsAlone);
-        run.Results.Store(rolled);
+        run.Results.Roll.Last = rolled;
         run.Results.HasRolledBack = true;
         outcome = WithSecretsAdvice(outcome, rollback);
         if (outcome.Result == StageResult.Unchanged)
@@ -109,7 +109,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         Announce(run, rollback);
         foreach (var line in text.Split('\n')) run.Output.Say(line.TrimEnd());
-        run.Results.Store(new PlannedRollback());
+        run.Results.WouldRollBack = true;
 
         var summary =
             $"would roll back {rollback.Notice.DeploymentName} on {Words.List(rollback.RemainingSlots(), none: "the stopped slots")}";
@@ -120,17 +120,17 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         return outcome.Advising($"{rollback.Notice.Ambiguity}; to roll back anyway, confirm it: {confirmedCommand}");
     }
 
-    private bool IsConfirmed(CommandRun run) => run.Results.Of<Confirmation>() is not null || run.Settings.Consent.Confirms(Confirm);
+    private bool IsConfirmed(CommandRun run) => run.Results.Roll.ConfirmedRollback is not null || run.Settings.Consent.Confirms(Confirm);
 
     private static void Announce(CommandRun run, RollbackRun rollback)
     {
-        if (run.Results.Of<Confirmation>() is not { } confirmed)
+        if (run.Results.Roll.ConfirmedRollback is not { } confirmed)
         {
             foreach (var line in rollback.Announcement()) run.Output.Say(line);
             return;
         }
 
-        if (!confirmed.Lines.SequenceEqual(rollback.Announcement()))
+        if (!confirmed.SequenceEqual(rollback.Announcement()))
             throw new StageException("Nothing was rolled back, because another run has deployed since you were asked.", Advice.Rerun);
     }
 
@@ -143,7 +143,4 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
     private static StageOutcome WithSecretsAdvice(StageOutcome outcome, RollbackRun rollback) =>
         outcome.Warn(rollback.Warnings).Advising(rollback.RestoreSecretsAdvice);
-
-    /// <summary>The description of the rollback to which the user has agreed.</summary>
-    private sealed record Confirmation(IReadOnlyList<string> Lines);
 }

@@ -40,7 +40,9 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
 
         var resizeRun = await ChangeInstanceTypesAsync(run, stage);
         var (outcome, rolled) = await (IsUnfinished ? FinishAsync(run, stage) : _running.RollAsync(run, stage));
+        List<Problem> undone = [.. resizeRun?.Outcome.Undone ?? [], .. outcome.Undone];
         if (resizeRun is not null && outcome.Result == StageResult.Unchanged) (outcome, rolled) = resizeRun;
+        outcome = outcome.WithProblems(undone);
 
         return new(outcome.Warn(WarningOf(await run.Context.Deployed.ReadAsync(run.Cancellation))), rolled);
     }
@@ -94,6 +96,6 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
         if (!isDue && changedSecrets.Count == 0) return finished;
 
         var (outcome, rolled) = await _running.RollAsync(run, stage);
-        return new(outcome.With("Rollback", finished.Outcome.Summary), rolled);
+        return new(outcome.With("Rollback", finished.Outcome.Summary).WithProblems(finished.Outcome.Undone), rolled);
     }
 }

@@ -60,7 +60,7 @@ internal sealed record RotateSecretsCommand : Command
             ? Words.List([.. activeUsers, LoginReader.Superuser])
             : await RotatePasswordsAsync(run, cluster, users, activatedUsers: [.. activeUsers.Except(goal.FormerUsers)]);
 
-        var (validUntil, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
+        var (validUntil, lastRoll, undone) = await RotateCertificatesAsync(run, cluster, image, version);
 
         // Delete Quorum's previous Elasticsearch users only after the roll. The delay gives other Quorum runs that are still logged in as
         // those users time to finish.
@@ -73,8 +73,8 @@ internal sealed record RotateSecretsCommand : Command
         if (hasNewPasswords) outcome = outcome.Warn(EarlierPasswordsWarning);
         if (validUntil is not null) outcome = WithClientRestartAdvice(outcome, run);
 
-        run.Results.Store(lastRoll);
-        return outcome with { Started = started };
+        run.Results.Roll.Last = lastRoll;
+        return outcome.WithProblems(undone) with { Started = started };
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -146,10 +146,11 @@ internal sealed record RotateSecretsCommand : Command
             + $"so that they load the new CA from the SSM parameter ca-certificate");
 
     /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
-    private static async Task<(DateTimeOffset? ValidUntil, RolledCluster LastRoll)> RotateCertificatesAsync(
+    private static async Task<(DateTimeOffset? ValidUntil, RolledCluster LastRoll, List<Problem> Undone)> RotateCertificatesAsync(
         CommandRun run, ProvisionedCluster cluster, PushedImage image, string version)
     {
         var lastRoll = new RolledCluster(Report: null, Before: null, Proof: null);
+        var undone = new List<Problem>();
         var secrets = cluster.Secrets;
         var rotation = new CertificateRotation(
             secrets.Store, secrets.Names, cluster.Infra, secrets.Material, RollAsync, run.Context.Clock)
@@ -160,7 +161,7 @@ internal sealed record RotateSecretsCommand : Command
         };
 
         var validUntil = await rotation.RunAsync(run.Cancellation);
-        return (validUntil, lastRoll);
+        return (validUntil, lastRoll, undone);
 
         async Task RollAsync(string stepText, CancellationToken cancellation)
         {
@@ -171,7 +172,8 @@ internal sealed record RotateSecretsCommand : Command
             goal = await new RunningRevisions(cluster).KeepRollbackAsync(goal, cancellation);
             var policy = RollPolicies.For(run.Settings);
             var roll = new ProvedRoll(run.Context, cluster);
-            (_, lastRoll) = await roll.RunAsync(Advice.RollService.Target, goal, policy, run.Progress, cancellation);
+            (var outcome, lastRoll) = await roll.RunAsync(Advice.RollService.Target, goal, policy, run.Progress, cancellation);
+            undone.AddRange(outcome.Undone);
 
             // Kibana must trust the new CA before the second roll installs the new certificates. It stops trusting the old CA after the
             // third roll.

@@ -67,7 +67,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var (outcome, image) = await BuildAsync(run, run.Image, digest => CheckDeclarationsAsync(guarded, digest));
         var kibana = run.Image.Kibana is { } kibanaImage ? await BuildAsync(run, kibanaImage, check: null) : null;
 
-        run.Results.Built = image with { Kibana = kibana?.Value };
+        run.Results.Images.Built = image with { Kibana = kibana?.Value };
         await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
         if (IsPartOfDeployment) outcome = await AnnounceAsync(run, image.Tag, outcome);
         return guarded.AddTo(outcome).WithKibana(kibana?.Outcome);

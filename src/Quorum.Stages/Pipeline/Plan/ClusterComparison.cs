@@ -32,7 +32,9 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         {
             if (step.Item == StackLog.ForeignTagsItem) tagNotes.Add($"{step.Item}: {step.State} ({step.Detail})");
         });
-        var guarded = new GuardedRun(context, new() { Image = checkout.Image }, progress, cancellation)
+        var results = new RunResults();
+        results.Images.Planned = checkout.Image;
+        var guarded = new GuardedRun(context, results, progress, cancellation)
         {
             IsPreview = true,
             RemovalGuard = guard,

@@ -6,6 +6,7 @@ using Quorum.Features.History;
 using Quorum.Features.Updates;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
+using Quorum.Hosting.Input;
 using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Pipeline.Plan;

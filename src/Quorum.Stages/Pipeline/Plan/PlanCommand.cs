@@ -30,7 +30,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation) with { OwnTargets = OwnTargets };
         var github = new GitHubActions(RunEnvironment.Get, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + CommitSuffix(plan.Kept.Commit, github.IsActive));
-        run.Results.Store(text);
+        run.Results.Plan.Text = text;
 
         // A CI job always prints the complete plan, because the reader of its log cannot add --verbosity verbose.
         var isBrief = plan.Outline is not null && !run.Output.IsVerbose && !github.IsActive;

@@ -47,7 +47,9 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         outcome = await new SlotsWithoutInstance(context, result.Outputs).WarnAsync(outcome, run.Cancellation);
         await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, run.Cancellation);
 
-        run.Results.Infra = new(cluster, result.Changes);
+        run.Results.Cluster.Updated = cluster;
+        run.Results.Cluster.StackChanges = result.Changes;
+        run.Results.Cluster.IncludesTheStack = true;
 
         var leavingCount = result.Outputs.Slots.Count(slot => slot.Leaving);
         if (leavingCount == 0) return outcome;
@@ -60,8 +62,8 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var guarded = new GuardedRun(run) { IsPreview = true, RemovalGuard = new(run.Context, Confirm) { IsPreview = true } };
         await AllGuards.RequireAsync(guarded, GuardPoint.Provision);
 
-        var (outcome, changes) = StackUpdate.Preview(await guarded.StackPlanAsync());
-        run.Results.Store(changes);
+        (var outcome, run.Results.Cluster.StackChanges) = StackUpdate.Preview(await guarded.StackPlanAsync());
+        run.Results.Cluster.IncludesTheStack = true;
         return guarded.AddTo(outcome);
     }
 

@@ -29,7 +29,7 @@ internal sealed record PushToEcrCommand : Command
     /// <exception cref="StageException">The push failed, or the image's scan findings block the deployment.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        var built = run.Results.Built ?? throw RunResults.SkippedTargetError(Advice.To("BuildImage"));
+        var built = run.Results.Images.Built ?? throw RunResults.SkippedTargetError(Advice.To("BuildImage"));
         var guarded = new GuardedRun(run);
         await AllGuards.RequireAsync(guarded, GuardPoint.Push);
         var account = await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
@@ -37,7 +37,7 @@ internal sealed record PushToEcrCommand : Command
         var (outcome, image) = await EnsurePushedAsync(run, run.Settings, built);
         var kibana = built.Kibana is null ? null : await EnsurePushedAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);
 
-        run.Results.Pushed = image with { Kibana = kibana?.Value, HeapMiB = run.Image.Source.HeapMiB };
+        run.Results.Images.Pushed = image with { Kibana = kibana?.Value, HeapMiB = run.Image.Source.HeapMiB };
         return guarded.AddTo(outcome.With(account)).WithKibana(kibana?.Outcome);
     }
 

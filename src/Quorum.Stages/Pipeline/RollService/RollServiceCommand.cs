@@ -51,16 +51,15 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var image = run.Results.Pushed ?? throw RunResults.SkippedTargetError(Advice.To("PushToEcr"));
-        var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
+        var image = run.Results.Images.Pushed ?? throw RunResults.SkippedTargetError(Advice.To("PushToEcr"));
+        var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = !run.Results.Cluster.IncludesTheStack };
         return await new ServiceRoll(run, Name, cluster, image, removals).RunAsync();
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var context = run.Context;
-        var skipsTheStack = run.Results.Of<IReadOnlyList<InfraChange>>() is null;
-        var removals = new RemovalGuard(context, Confirm) { IsPreview = true, SkipsTheStack = skipsTheStack };
+        var removals = new RemovalGuard(context, Confirm) { IsPreview = true, SkipsTheStack = !run.Results.Cluster.IncludesTheStack };
         var guarded = new GuardedRun(run) { IsPreview = true, RemovalGuard = removals };
 
         // Validate the files in cluster/ even if the embedded AWS is down.

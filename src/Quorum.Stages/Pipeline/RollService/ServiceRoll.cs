@@ -40,14 +40,14 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
         outcome = await AfterRollAsync(rolled, ApplyDefinitionsAsync(outcome));
 
         // These two steps change slots again. If one of them fails, the roll is not done.
-        var finalCluster = await RemoveLeavingSlotsAsync();
+        (outcome, var finalCluster) = await RemoveLeavingSlotsAsync(outcome);
         (outcome, rolled) = await new SpotRoll(run, finalCluster).ReplaceSpotInstancesAsync(outcome, rolled);
 
         outcome = await AfterRollAsync(rolled, UpdateKibanaAndKeystoreAsync(finalCluster, outcome));
         outcome = await AdviseAsync(finalCluster, outcome);
 
-        run.Results.Store(new ReshapedCluster(finalCluster));
-        run.Results.Store(rolled with { After = finalCluster });
+        run.Results.Cluster.Updated = finalCluster;
+        run.Results.Roll.Last = rolled;
         return RemovalGuard.WithRevertNotice(outcome, revertNotice);
     }
 
@@ -113,7 +113,7 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
     {
         var rolled = await rollback.RollAsync(run, stage);
         if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (deployedImage, version))
-            run.Results.RolledBack = new(deployedImage, version);
+            run.Results.Images.RolledBack = new(deployedImage, version);
         return rolled;
     }
 
@@ -166,15 +166,15 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
         outcome = await _users.RequireAsync(outcome, run.Cancellation);
         await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
         outcome = await _guarded.Declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
-        var withheld = _guarded.Declarations.DescribeWithheld(_withheldPolicies);
-        return withheld is null ? outcome : run.Context.Shortfalls.Add(outcome, withheld);
+        return outcome.WithProblems(_guarded.Declarations.DescribeWithheld(_withheldPolicies));
     }
 
-    private async Task<ProvisionedCluster> RemoveLeavingSlotsAsync()
+    private async Task<StageRun<ProvisionedCluster>> RemoveLeavingSlotsAsync(StageOutcome outcome)
     {
-        if (!LeavingSlots.IsRemovalPending(cluster.Infra)) return cluster;
+        if (!LeavingSlots.IsRemovalPending(cluster.Infra)) return new(outcome, cluster);
 
-        return await new LeavingSlots(run.Context).RemoveAsync(cluster, run.Progress, run.Cancellation);
+        var update = await new LeavingSlots(run.Context).RemoveAsync(cluster, run.Progress, run.Cancellation);
+        return new(outcome.WithProblems(update.Outcome.Undone), new(run.Context, update.Outputs));
     }
 
     private async Task<StageOutcome> UpdateKibanaAndKeystoreAsync(ProvisionedCluster finalCluster, StageOutcome outcome)
@@ -187,7 +187,7 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
     {
         var kibana = finalCluster.Kibana;
         if (kibana is null || image.Kibana is null) return outcome;
-        if (run.Results.RolledBack is { } rolledBack && rolledBack.Version != run.Settings.ElasticsearchVersion)
+        if (run.Results.Images.RolledBack is { } rolledBack && rolledBack.Version != run.Settings.ElasticsearchVersion)
             return outcome.Warn($"Kibana was not updated, because the nodes were rolled back to version {rolledBack.Version}");
 
         await run.Context.Journal.BeginKibanaAsync(run.Context.Desired.Kibana, run.Cancellation);

@@ -60,14 +60,14 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         // The cluster still has the fault that the rollback would undo, so a test would make the dry run fail.
-        if (run.Results.Of<PlannedRollback>() is not null)
+        if (run.Results.WouldRollBack)
             return StageOutcome.Planned(Name, "would test the cluster after the rollback; to test it now, run Smoke");
 
         return await TestAndReportAsync(run, allowsWrites: false);
     }
 
     /// <summary>Returns the digest of the image that must be running, or null if any image is accepted.</summary>
-    private static string? ExpectedDigest(CommandRun run) => (run.Results.RolledBack?.Image ?? run.Results.Pushed)?.Digest;
+    private static string? ExpectedDigest(CommandRun run) => (run.Results.Images.RolledBack?.Image ?? run.Results.Images.Pushed)?.Digest;
 
     private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool allowsWrites)
     {
@@ -75,7 +75,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var earlier = ReadResult(Root, Since);
         try
         {
-            var expectedVersion = run.Results.RolledBack?.Version ?? run.Settings.ElasticsearchVersion;
+            var expectedVersion = run.Results.Images.RolledBack?.Version ?? run.Settings.ElasticsearchVersion;
             if (TestsTheCheckout) return await TestAsync(run, cluster, expectedVersion, earlier, allowsWrites);
 
             var standalone = new StandaloneSmokeTest(run, (deployed, version) => TestAsync(run, deployed, version, earlier, allowsWrites));
@@ -84,8 +84,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         finally
         {
             // The report shows the cluster before and after a roll.
-            var hasRolled = run.Results.Of<RolledCluster>()?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 };
-            if (hasRolled) run.Results.Store(await cluster.Status.ReadOrNullAsync(run.Cancellation));
+            var hasRolled = run.Results.Roll.Last?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 };
+            if (hasRolled) run.Results.Smoke.StatusAfterRoll = await cluster.Status.ReadOrNullAsync(run.Cancellation);
         }
     }
 
@@ -124,7 +124,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
         var versionWarnings = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
 
-        run.Results.Store(await expiries);
+        run.Results.Smoke.Expiries = await expiries;
         var outcome = await EvaluateAsync(run, cluster, result, earlier);
         string[] warnings = [.. versionWarnings, .. alarms.Select(alarm => $"alarm: {alarm.Text}")];
         outcome = outcome.Warn(warnings);
@@ -132,8 +132,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         if (alarms.Count > 0)
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
 
-        run.Results.Store(result);
-        var hasNewNodes = run.Results.Of<RolledCluster>()?.Report is { Created.Count: > 0 };
+        run.Results.Smoke.Checks = result;
+        var hasNewNodes = run.Results.Roll.Last?.Report is { Created.Count: > 0 };
         outcome = outcome with { Next = hasNewNodes ? (Remedy)Advice.ListNodes : Remedy.None };
         outcome = outcome.Warn(tolerated.Select(fault => Problem.Warning($"{fault}", fault.Next)));
         return TestsTheCheckout ? outcome : outcome.Warn(await new IndexDependencies(client, run.Cancellation).WarningsAsync());

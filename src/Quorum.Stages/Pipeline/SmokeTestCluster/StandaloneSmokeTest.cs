@@ -50,7 +50,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         await WaitForOtherRunAsync(holder);
 
         // Discard the cached description of the cluster, because the run that this test waited for may have deployed changes.
-        run.Results.ExistingCluster = null;
+        run.Results.Cluster.Existing = null;
         return await RunAsync(await run.AnnounceDeployedClusterAsync());
     }
 
@@ -71,7 +71,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         return versions.MaxBy(ElasticsearchVersion.Parse) ?? run.Settings.ElasticsearchVersion;
     }
 
-    private KeyValuePair<string, string>[] DeployedFacts() => run.Results.Of<DeployedStatus>() switch
+    private KeyValuePair<string, string>[] DeployedFacts() => run.Results.Cluster.Deployed switch
     {
         null => [],
         { RollbackMessage: { } rollback, Text: var text } => [new(DeployedStatus.FactLabel, text), new(StageOutcome.Warning, rollback)],
@@ -81,9 +81,9 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     private async Task<KeyValuePair<string, string>[]> ReadCapacityAndDriftAsync(ProvisionedCluster cluster)
     {
         var capacity = new CapacityReport(await cluster.Status.ReadCapacityAsync(run.Cancellation));
-        run.Results.Store(capacity);
+        run.Results.Smoke.Capacity = capacity;
         var drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
-        run.Results.Store(drift);
+        run.Results.Smoke.Drift = drift;
         return [.. capacity.Facts, .. drift.Facts, .. await ReadLeaversAsync(cluster)];
     }
 
@@ -95,7 +95,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         try
         {
             var leavers = await Leavers.FindAsync(cluster, run.Cancellation);
-            run.Results.Store(leavers);
+            run.Results.Smoke.Leavers = leavers;
             return leavers.Names is [] ? [] : [new(StageOutcome.Warning, leavers.IssueText)];
         }
         catch (Exception failure) when (failure.IsClusterFailure)

@@ -2,6 +2,7 @@ using Quorum.Base.Cluster.Expiry;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 using Quorum.Hosting.Reports;
+using Quorum.Pipeline.SmokeTestCluster;
 
 namespace Quorum.Tests.Hosting.Reports;
 
@@ -22,7 +23,7 @@ public sealed class DeployDueTests : IDisposable
         var expiringItem =
             new ExpiringItem("kind", "it", now.AddDays(9), Advice.Deploy) { ByDeploy = byDeploy, DueFrom = now.AddDays(dueInDays) };
         var results = new RunResults();
-        results.Store<ExpiryList>(new(now, [expiringItem], ReadErrors: []));
+        results.Smoke.Expiries = new(now, [expiringItem], ReadErrors: []);
         var github = GitHubActionsTests.Active(summary: "", _outputsFile, TextWriter.Null, new Redaction());
 
         new StepOutputs(github, results).Write(SampleReport.Of(failed: true));

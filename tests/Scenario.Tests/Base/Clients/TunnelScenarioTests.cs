@@ -27,6 +27,7 @@ public sealed class TunnelScenarioTests : LabScenario
 {
     private readonly HashSet<int> _pluginProcessIds = [];
     private AWSCredentials? _role;
+    private int _slotCount;
     private Action<string>? _onMessage;
 
     [Fact]
@@ -48,7 +49,7 @@ public sealed class TunnelScenarioTests : LabScenario
 
         Lab.SetInfraOption("dedicatedMasters", "true");
         var reshaped = await DeployAsync();
-        Assert.Equal(6, reshaped.After!.Infra.Slots.Count);
+        Assert.Equal(6, _slotCount);
         Assert.True(reshaped.Proof is { Proved: true, Acknowledged: > 0 }, $"{reshaped.Proof}");
 
         var settings = Lab.LastResults.Settings!;
@@ -120,17 +121,19 @@ public sealed class TunnelScenarioTests : LabScenario
     {
         await Lab.MustAsync("PushToEcr ProvisionInfra --cluster-access ssm");
         var settings = Lab.LastResults.Settings!;
-        var pushed = Lab.LastResults.Pushed!;
-        var infra = Lab.LastResults.Infra!.Cluster.Infra;
+        var pushed = Lab.LastResults.Images.Pushed!;
+        var infra = Lab.LastResults.Cluster.Updated!.Infra;
         using var administrator = new StageContext(settings, Lab.Clock);
         _role ??= await AssumeDeployRoleAsync(administrator);
         return await RunWithTunnelKillsAsync(settings, async runner =>
         {
-            runner.Results.Infra = new(new(runner.Context, infra), []);
-            runner.Results.Pushed = pushed;
+            runner.Results.Cluster.Updated = new(runner.Context, infra);
+            runner.Results.Cluster.IncludesTheStack = true;
+            runner.Results.Images.Pushed = pushed;
             await runner.RunAsync(new RollServiceCommand(), default);
             await runner.RunAsync(new SmokeTestClusterCommand(settings.Root, Since: null, settings.WriteProbe), default);
-            return runner.Results.Of<RolledCluster>()!;
+            _slotCount = runner.Results.Cluster.Updated!.Infra.Slots.Count;
+            return runner.Results.Roll.Last!;
         });
     }
 

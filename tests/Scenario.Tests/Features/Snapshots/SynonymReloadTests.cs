@@ -47,7 +47,7 @@ public sealed class SynonymReloadTests : LabScenario
         var failure = await Lab.FailureOfAsync("StartSlots");
 
         Assert.StartsWith("searches in products may ignore synonyms", failure.Summary);
-        Assert.Contains("Failed", File.ReadAllText(Lab.PathOf("artifacts/StartSlots.json")));
+        Assert.Contains("Incomplete", File.ReadAllText(Lab.PathOf("artifacts/StartSlots.json")));
         Assert.Empty((await Lab.UntilAsync(Lab.IsGreenAndComplete)).UnderWay);
     }
 

@@ -60,6 +60,6 @@ public sealed class VerifyTests : LabScenario
     private async Task<VerifyResult> VerifyAsync(string options = "")
     {
         var run = await Lab.RunAsync($"Verify {options}");
-        return Lab.LastResults.Of<VerifyResult>() ?? throw new GuaranteeViolatedException($"Verify has no result: {run.Output}");
+        return Lab.LastResults.Verify.Checks ?? throw new GuaranteeViolatedException($"Verify has no result: {run.Output}");
     }
 }

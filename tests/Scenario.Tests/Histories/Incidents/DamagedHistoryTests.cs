@@ -67,8 +67,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
         await Lab.MustAsync("Rollback");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var commit = Team.Head;
-        var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
-        Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Legacy with { Mirrored = [ShortHash.Of(""), ShortHash.Of(commit)] }));
+        Team.RewriteRecord(text => $$"""{"mirrored":["{{ShortHash.Of("")}}","{{ShortHash.Of(commit)}}"],{{text[1..]}}""");
         await context.Records.WriteAsync(RecordName.DeployedCommit, commit, Lab.Cancellation);
 
         await Lab.MustAsync("Status");
@@ -100,8 +99,8 @@ public sealed class DamagedHistoryTests : IncidentScenario
         var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
         var current = new StoredHistory { Entries = stored.Record.History.Entries, Manifests = stored.Record.History.Manifests };
         var history = current.WithSummary() with { Entries = null };
-        var pointer = await new HistoryStore(context.Records).WriteAsync(history, stored.Legacy.History, Lab.Cancellation);
-        Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Legacy with { History = pointer }));
+        var pointer = await new HistoryStore(context.Records).WriteAsync(history, stored.Head.History, Lab.Cancellation);
+        Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Head with { History = pointer }));
     }
 
     private void CorruptParameter(string record)

@@ -15,7 +15,7 @@ public sealed class DrillRunTests : LabScenario
     {
         var before = await Lab.TasksAsync();
         var outcome = await Lab.OutcomeOfAsync($"Drill --drill-kind {kind}");
-        var result = Lab.LastResults.Of<DrillResult>()!;
+        var result = Lab.LastResults.Drill.Measured!;
         Assert.True(result.Proof.Proved, outcome.Summary);
         Assert.Contains("restarted", result.Noticed);
         Assert.True(result.Proof.MostZonesDown <= 1, outcome.Summary);

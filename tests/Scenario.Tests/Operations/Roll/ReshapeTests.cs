@@ -1,3 +1,4 @@
+using Quorum.Base.Cluster;
 using Quorum.Scenarios.EndToEnd;
 
 namespace Quorum.Scenarios.Operations.Roll;
@@ -82,9 +83,10 @@ public sealed class ReshapeTests : LabScenario
 
         var rolled = (await Lab.MustDeployAsync()).Rolled!;
 
+        var slots = Lab.LastResults.Cluster.Updated!.Infra.Slots;
         Assert.True(rolled.Proof?.Proved);
         Assert.Equal(["es-a0", "es-b0", "es-c0"], await VotersAsync());
-        Assert.Equal(["es-a0", "es-b0", "es-c0"], rolled.After!.Infra.Slots.Where(slot => slot.Seed).Select(slot => slot.Name));
+        Assert.Equal(["es-a0", "es-b0", "es-c0"], slots.Where(slot => slot.Seed).Select(slot => slot.Name));
         var refused = await Lab.FailureOfAsync("Rollback");
         Assert.Contains("The last roll changed the roles of", refused.Summary, StringComparison.Ordinal);
     }

@@ -1,4 +1,5 @@
 using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Changes;
 using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
@@ -10,7 +11,7 @@ namespace Quorum.Base.Cluster.Deployments;
 /// <summary>
 /// Reads the list of deployments, and keeps this run's entry in it up to date. Only the run that holds the cluster's lock may write.
 /// </summary>
-internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock, Facts cache)
+internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock, AwsClients aws)
 {
     private readonly DeploymentRecords _records = new(records);
     private readonly List<Manifest> _manifests = [];
@@ -42,7 +43,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         if (record.History.Damage is null) return record;
 
         // This read takes no lock, so a concurrent write by another run can make the history appear damaged. Read it once more.
-        cache.Discard();
+        aws.Facts.Discard();
         return (await ReadStoredAsync(cancellation)).Record;
     }
 
@@ -76,6 +77,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var openEntry = Entry is { Result: null } ? Entry : new(At: clock.Now, By: Actor) { Id = stored.WriteCount + 1 };
         var entry = update(openEntry);
         if (!entry.IsListed && NeedsANumber(entry, stored.Record.History)) entry = WithNumber(entry, stored);
+
+        // History shows an open entry as not finished. Status can only name the command that finishes it if that is recorded first.
+        if (entry.IsListed) await aws.Changes.NotifyAsync(Change.Prepares);
 
         List<HistoryEntry> earlier = [.. stored.Record.History.Entries.Where(each => each.Id != entry.Id)];
         var deployed = HistoryReplay.Of([.. earlier, entry]);

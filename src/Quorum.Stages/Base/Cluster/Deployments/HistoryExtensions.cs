@@ -10,7 +10,7 @@ internal static class HistoryExtensions
     extension(StageContext context)
     {
         public DeployedStore Deployed =>
-            context.GetOrCreate(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
+            context.GetOrCreate(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Aws));
 
         public RunLog Runs => context.GetOrCreate(() => new RunLog(context));
 
@@ -63,7 +63,7 @@ internal static class HistoryExtensions
         public async Task<ProvisionedCluster> DeployedClusterAsync()
         {
             var status = await DeployedStatus.ReadAsync(run.Context, run.Cancellation);
-            run.Results.Store(status);
+            run.Results.Cluster.Deployed = status;
             Invocation.Current?.Deployed = status?.RepairCheckout;
             return await run.ClusterAsync();
         }
@@ -72,7 +72,7 @@ internal static class HistoryExtensions
         public async Task<ProvisionedCluster> AnnounceDeployedClusterAsync()
         {
             var cluster = await run.DeployedClusterAsync();
-            if (run.Results.Of<DeployedStatus>() is { } status) run.Output.Say($"{DeployedStatus.FactLabel}: {status.Text}");
+            if (run.Results.Cluster.Deployed is { } status) run.Output.Say($"{DeployedStatus.FactLabel}: {status.Text}");
             return cluster;
         }
     }

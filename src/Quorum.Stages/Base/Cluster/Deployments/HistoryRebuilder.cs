@@ -4,45 +4,45 @@ namespace Quorum.Base.Cluster.Deployments;
 /// Rebuilds the list of deployments from the fields of older releases, after such a release has written them or the list was damaged.
 /// </summary>
 /// <param name="stored">The result of <see cref="StoredHistory.WithSummary"/>.</param>
-internal sealed class HistoryRebuilder(LegacyRecord legacy, StoredHistory stored)
+internal sealed class HistoryRebuilder(HistoryHead head, StoredHistory stored)
 {
     /// <returns>The entries that are left, followed by an entry that states what is deployed now.</returns>
     public IReadOnlyList<HistoryEntry> Entries()
     {
         var entries = stored.Entries ?? stored.Deployments!;
-        var state = stored.Entries is null ? FromLegacyFields() : WithReplayedDetails(FromLegacyFields(), HistoryReplay.Of(entries));
+        var state = stored.Entries is null ? FromHead() : WithReplayedDetails(FromHead(), HistoryReplay.Of(entries));
         return [.. entries, new() { Rebuilt = state }];
     }
 
-    private Deployed FromLegacyFields()
+    private Deployed FromHead()
     {
         var state = new Deployed
         {
-            Stack = legacy.Stack,
-            Nodes = legacy.Nodes,
-            Definitions = legacy.Definitions,
-            Kibana = legacy.Kibana,
-            Logins = legacy.Logins,
-            Tried = legacy.Tried,
-            Slots = (legacy.Rejected ?? legacy.Nodes)?.Manifest,
+            Stack = head.Stack,
+            Nodes = head.Nodes,
+            Definitions = head.Definitions,
+            Kibana = head.Kibana,
+            Logins = head.Logins,
+            Tried = head.Tried,
+            Slots = (head.Rejected ?? head.Nodes)?.Manifest,
             LastChange = ChangeWithoutRevisions(),
-            Rejections = legacy.Rejected is { } rejected ? [new(rejected, legacy.BeforeRejected ?? legacy.Nodes)] : [],
+            Rejections = head.Rejected is { } rejected ? [new(rejected, head.BeforeRejected ?? head.Nodes)] : [],
             RejectedSecrets = stored.RejectedSecrets,
-            KeptVersions = legacy.KeptVersions,
+            KeptVersions = head.KeptVersions,
         };
-        if (legacy.Nodes?.From == legacy.Stack?.From) state = state with { Baseline = state.NonNodeManifests };
+        if (head.Nodes?.From == head.Stack?.From) state = state with { Baseline = state.NonNodeManifests };
         if (stored.RollbackPoint is not { } point) return state;
 
         state = HistoryReplay.AfterUnlistedRoll(state, point);
         var change = WithLegacyEntryDetails(state.LastChange!, point.Number);
-        return state with { LastChange = change, Baseline = legacy.Rejected is null ? state.Baseline : change.Baseline };
+        return state with { LastChange = change, Baseline = head.Rejected is null ? state.Baseline : change.Baseline };
     }
 
-    private NodeChange? ChangeWithoutRevisions() => legacy switch
+    private NodeChange? ChangeWithoutRevisions() => head switch
     {
         { IsRollingBack: true } => new() { State = NodeChangeState.RollingBack },
         { Nodes: { Content: not null, Roll: { } roll } nodes } =>
-            new() { State = NodeChangeState.Finished, Roll = roll, Before = legacy.FormerNodes, Attempts = [nodes] },
+            new() { State = NodeChangeState.Finished, Roll = roll, Before = head.FormerNodes, Attempts = [nodes] },
         _ => null,
     };
 

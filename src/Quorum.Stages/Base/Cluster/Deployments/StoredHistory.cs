@@ -31,7 +31,7 @@ internal sealed record StoredHistory
         return this with
         {
             Deployments = [.. listed.Select(entry => entry with { Id = 0, Steps = null, Changes = entry.Lines() })],
-            RollbackPoint = LegacyRecord.RollbackPointOf(deployed),
+            RollbackPoint = HistoryHead.RollbackPointOf(deployed),
             RejectedSecrets = deployed.RejectedSecrets,
         };
     }

@@ -145,7 +145,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         done.AddRange(ofIndices.Where(change => change.ChangesCluster));
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
         await RecordAsync(planned, done, [.. reviewed.Withheld, .. ofIndices.Except(done)], cancellation);
-        if (_programs.Shortfall is { } shortfall) outcome = context.Shortfalls.Add(outcome, shortfall);
+        outcome = outcome.WithProblems(_programs.Undone);
 
         return WithChanges(
             outcome, set with { Changes = [.. _appliedBeforeRoll, .. set.Changes] }, [.. _appliedBeforeRoll, .. done], warnings);
@@ -163,9 +163,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         var indices = new IndexDeployer(cluster, await cluster.ClientAsync(ClusterUse.Admin, cancellation), store, progress, cancellation);
         await indices.ApplyAsync(declared);
-        foreach (var problem in indices.Problems)
-            outcome = problem.IsWarning ? outcome.Warn(problem) : context.Shortfalls.Add(outcome, problem);
-        return (outcome.Advising(indices.Next), indices.Changes);
+        return (outcome.WithProblems(indices.Problems).Advising(indices.Next), indices.Changes);
     }
 
     /// <returns>Sentences that list the applied changes and the changes that wait for the roll.</returns>

@@ -31,12 +31,12 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
             var isReady = await UntilAsync("the synonyms", ShardsTimeout, () => IsReadyAsync(client, indices, cancellation), cancellation);
             await client.ReloadSynonymsAsync(indices, cancellation);
             return isReady
-                ? outcome.With("Synonyms", $"reloaded in {RestoreSelection.Listed(indices)}")
-                : WithShortfall(outcome, indices);
+                ? outcome.With("Synonyms", $"reloaded in {Words.ShortList(indices)}")
+                : outcome.WithProblems(NotReloaded(indices));
         }
         catch (Exception e) when (e.IsRemoteFailure)
         {
-            return indices is [] ? outcome : WithShortfall(outcome, indices);
+            return indices is [] ? outcome : outcome.WithProblems(NotReloaded(indices));
         }
 
         async Task<bool> TryListIndicesAsync(ElasticsearchClient client)
@@ -58,9 +58,9 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     private static bool UsesSynonyms(IndexSettings index) =>
         !index.IsClosed && index.All.Any(setting => Definition.ReferenceInSetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
-    private StageOutcome WithShortfall(StageOutcome outcome, List<string> indices) => cluster.Context.Shortfalls.Add(outcome, new(
-        $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard",
-        $"once the cluster is green, reload them as described in {Advice.Docs("synonyms")}"));
+    private static Problem NotReloaded(List<string> indices) => new(
+        $"searches in {Words.ShortList(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard",
+        $"once the cluster is green, reload them as described in {Advice.Docs("synonyms")}");
 
     /// <summary>
     /// Returns whether synonyms can be reloaded now. The synonyms index must be available, and the given indices must have no initializing

@@ -112,7 +112,7 @@ internal sealed class IndexFaults(LiveIndices live, QuorumSettings settings)
         return Fault(
             "missing",
             $"index {alias} was not created",
-            $"{RestoreSelection.Listed(VersionsOf(alias))} may hold its documents, but lacks the alias",
+            $"{Words.ShortList(VersionsOf(alias))} may hold its documents, but lacks the alias",
             $"if so, add the alias: {_advice.AddAlias(alias, VersionsOf(alias).Last())}\nor start it empty: {startEmpty}");
     }
 

@@ -20,7 +20,7 @@ internal sealed record UnwrittenIndices(IReadOnlyDictionary<string, IndexSetting
 
     public IEnumerable<string> Lines => ByAlias.Count == 0
         ? []
-        : [$"  delete  {RestoreSelection.Listed(Names)}, which Deploy created, and which nobody has written to"];
+        : [$"  delete  {Words.ShortList(Names)}, which Deploy created, and which nobody has written to"];
 
     public static async Task<UnwrittenIndices> ReadAsync(
         ElasticsearchClient client, IndexStore store, RestoreSite site, CancellationToken cancellation)
@@ -50,7 +50,7 @@ internal sealed record UnwrittenIndices(IReadOnlyDictionary<string, IndexSetting
             var written = Names.Except((await StillUnwrittenAsync(client, cancellation)).Names).ToList();
             if (written.Count > 0)
                 throw new StageException(
-                    $"Nothing was restored, because a client has just written to {RestoreSelection.Listed(written)}, which was empty.",
+                    $"Nothing was restored, because a client has just written to {Words.ShortList(written)}, which was empty.",
                     $"stop the clients, then see what can be done now: {Advice.Rerun}");
         }
         catch (Exception)

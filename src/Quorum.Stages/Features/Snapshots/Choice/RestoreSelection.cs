@@ -20,8 +20,6 @@ internal static partial class RestoreSelection
     /// <summary>The maximum number of indices listed in a plan or its result, so that both fit on one screen.</summary>
     internal const int MaxLines = 12;
 
-    private const int MaxListed = 8;
-
     /// <param name="oldest">Version of the cluster's oldest node.</param>
     /// <exception cref="StageException">No complete snapshot matches the request.</exception>
     public static SnapshotContent Choose(
@@ -46,7 +44,7 @@ internal static partial class RestoreSelection
         if (closest is not null) return closest;
 
         var withName = request.Snapshot is null ? "" : $" named {request.Snapshot}";
-        var availableNames = Listed(newestFirst.Select(each => each.Snapshot));
+        var availableNames = Words.ShortList(newestFirst.Select(each => each.Snapshot));
         throw new StageException(
             $"The repository has no complete snapshot{withName}. Its snapshots, newest first: {availableNames}.",
             $"specify a snapshot with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
@@ -80,16 +78,16 @@ internal static partial class RestoreSelection
         foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
             var availableNames = Select(snapshot, ["*"], "").Select(NameOf);
-            yield return $"the snapshot has no regular index or data stream {pattern}; it has: {Listed(availableNames)}";
+            yield return $"the snapshot has no regular index or data stream {pattern}; it has: {Words.ShortList(availableNames)}";
         }
 
         foreach (var feature in request.Features.Except(Features(snapshot)))
-            yield return $"the snapshot has no feature state {feature}; it has: {Listed(Features(snapshot))}";
+            yield return $"the snapshot has no feature state {feature}; it has: {Words.ShortList(Features(snapshot))}";
         // If no shard of an index was saved, the snapshot lists the index only under its failures.
         var failed = snapshot.Failures.Select(failure => failure.Index).ToList();
         var withFailed = snapshot with { Indices = [.. snapshot.Indices.Union(failed)] };
         var partial = Indices(withFailed, request).Select(index => index.Name).Intersect(failed).ToList();
-        if (partial.Count > 0) yield return $"the snapshot lacks shards of {Listed(partial)}, because saving those shards failed";
+        if (partial.Count > 0) yield return $"the snapshot lacks shards of {Words.ShortList(partial)}, because saving those shards failed";
     }
 
     public static IEnumerable<RestoredIndex> Indices(SnapshotContent snapshot, RestoreRequest request) =>
@@ -116,8 +114,6 @@ internal static partial class RestoreSelection
         return stream.Success ? stream.Value : null;
     }
 
-    public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MaxListed, none: "none");
-
     /// <summary>
     /// Returns true if the snapshot's state allows the restore. A PARTIAL snapshot is accepted for a restore of specific indices, because
     /// one red index makes a snapshot PARTIAL even if the requested indices were saved completely.
@@ -139,7 +135,7 @@ internal static partial class RestoreSelection
 
         throw new StageException(
             "Nothing was changed: a full restore needs one snapshot with all of your indices, and the repository has none. "
-                + $"Snapshots of parts of the cluster hold {Listed(indexNames.Order(StringComparer.Ordinal))}.",
+                + $"Snapshots of parts of the cluster hold {Words.ShortList(indexNames.Order(StringComparer.Ordinal))}.",
             $"restore each index from the newest snapshot that holds it: {Advice.Rerun.With("--restore-indices", "*")}");
     }
 

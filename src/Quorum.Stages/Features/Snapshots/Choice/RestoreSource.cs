@@ -155,7 +155,7 @@ internal sealed partial class RestoreSource
             : (from, "");
         throw new StageException(
             $"The nodes have no permission to read snapshots from {from}. "
-                + $"Additional buckets that they may read: {RestoreSelection.Listed(readableLocations)}.",
+                + $"Additional buckets that they may read: {Words.ShortList(readableLocations)}.",
             $"add \"restoreFrom\": [\"{entry}\"] to InfraOptions{hint}, then as an administrator run {Advice.ProvisionInfra}");
 
         bool MatchesBucket(string bucket) =>
@@ -190,7 +190,7 @@ internal sealed partial class RestoreSource
         if (matching.Count == 1) return matching[0].LocalSnapshotFolder;
 
         var known = others.Select(AppliedGraph.ClusterName).OfType<string>().ToList();
-        var choices = known is [] ? "" : $" The other local clusters with snapshots are {RestoreSelection.Listed(known)}.";
+        var choices = known is [] ? "" : $" The other local clusters with snapshots are {Words.ShortList(known)}.";
         var ownFolder = Path.GetRelativePath(settings.Root, settings.LocalSnapshotFolder);
         var retry = Advice.Rerun.With(option, "moved/");
         throw new StageException(

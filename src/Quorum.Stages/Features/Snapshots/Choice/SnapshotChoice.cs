@@ -44,7 +44,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (missing is []) return new(parts, [], []);
 
         var subject = request.Snapshot is null ? "no snapshot" : $"no snapshot named {request.Snapshot}";
-        return new(parts, missing, [$"  skip    {RestoreSelection.Listed(missing)}, because {subject} has a complete copy"]);
+        return new(parts, missing, [$"  skip    {Words.ShortList(missing)}, because {subject} has a complete copy"]);
     }
 
     /// <summary>
@@ -185,7 +185,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         var names = FullSnapshots.UserIndexNames(newer.SelectMany(other => other.Indices));
         if (names.Count == 0) yield break;
 
-        var listed = RestoreSelection.Listed(names.Order(StringComparer.Ordinal));
+        var listed = Words.ShortList(names.Order(StringComparer.Ordinal));
         yield return $"  note    more recent data for {listed} is in later snapshots, which were not chosen because they are incomplete";
         yield return "          to get that data, use --restore-indices, which takes each index from the newest snapshot that holds it";
     }

@@ -59,7 +59,7 @@ internal sealed class UnreadableSnapshots(ElasticsearchClient client, string rep
     }
 
     private string Describe(List<string> names) =>
-        $"{Words.Count(names.Count, "snapshot")} in the repository {repository} cannot be read: {RestoreSelection.Listed(names)}. "
+        $"{Words.Count(names.Count, "snapshot")} in the repository {repository} cannot be read: {Words.ShortList(names)}. "
         + $"Elasticsearch reports: {_causes[names[0]]}";
 
     private async Task<Dictionary<string, string>> CausesAsync(IEnumerable<string> names, long sinceMillis, CancellationToken cancellation)

@@ -32,7 +32,7 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
         if (isStopped) return Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}");
 
         var paused = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
-        return paused is [] ? null : Problem.Warning($"ILM does not manage {RestoreSelection.Listed(paused)} {until}");
+        return paused is [] ? null : Problem.Warning($"ILM does not manage {Words.ShortList(paused)} {until}");
     }
 
     public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
@@ -46,7 +46,7 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
         if (await dueForDeletionTask is [_, ..] dueForDeletion)
             warnings.Add(Problem.Warning(
                 "these indices have no ILM policy, but are still in the delete phase of an earlier one, "
-                    + $"so any new policy would delete them at once: {RestoreSelection.Listed(dueForDeletion)}",
+                    + $"so any new policy would delete them at once: {Words.ShortList(dueForDeletion)}",
                 DetachCommands("to remove the saved phase", dueForDeletion)));
         return warnings;
     }

@@ -2,6 +2,7 @@ using System.IO.Enumeration;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
 using Quorum.Rollout;
 using static Quorum.Foundation.Words;
 
@@ -104,7 +105,7 @@ internal sealed record RestoreSite(
         var byRole = indices.GroupBy(index => TierOf(index) ?? DefaultTier(index));
         foreach (var roleWithoutNodes in byRole.Where(role => !NodesOf(role.Key).Any()))
         {
-            var names = RestoreSelection.Listed(roleWithoutNodes.Select(index => index.Name));
+            var names = Words.ShortList(roleWithoutNodes.Select(index => index.Name));
             yield return $"no node has the role {roleWithoutNodes.Key}, needed by {names}";
         }
 

@@ -31,7 +31,7 @@ internal sealed record UnfinishedMove(IReadOnlyList<string> Indices, DateTimeOff
     /// <inheritdoc cref="DeleteAdvice"/>
     public static Advice KeepAdvice(IReadOnlyList<string> indices) => GiveUpAdvice(Keep, indices);
 
-    public override string ToString() => $"{RestoreSelection.Listed(Indices)} (copied from a snapshot taken {Durations.Day(AsOf)})";
+    public override string ToString() => $"{Words.ShortList(Indices)} (copied from a snapshot taken {Durations.Day(AsOf)})";
 
     private static Advice GiveUpAdvice(string mode, IReadOnlyList<string> indices)
     {

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
 using Quorum.Operations.Restore.Steps;
 
 namespace Quorum.Operations.Restore.Choice;
@@ -38,15 +39,15 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> cu
             .Distinct()
             .ToLookup(name => rule.Describe(rule.AliasesMovedFrom(name)));
         foreach (var names in namesByConflict.Where(names => names.Key != ""))
-            yield return $"  aliases are not restored for {RestoreSelection.Listed(names)}, because {names.Key}";
+            yield return $"  aliases are not restored for {Words.ShortList(names)}, because {names.Key}";
 
         var appAliases = rule.ApplicationAliases;
         if (appAliases is [] || !namesByConflict.Contains("")) yield break;
 
-        yield return $"  aliases are restored, except these, which other indices now use: {RestoreSelection.Listed(appAliases)}";
+        yield return $"  aliases are restored, except these, which other indices now use: {Words.ShortList(appAliases)}";
         yield return "          Elasticsearch may restore these too; Quorum undoes that at once, but requests to them can briefly fail";
         yield return "          to avoid this, restore under other names with --restore-prefix";
-        yield return $"          or first stop the shippers that write to {RestoreSelection.Listed(appAliases)}: "
+        yield return $"          or first stop the shippers that write to {Words.ShortList(appAliases)}: "
             + "Beats and Logstash drop rejected events";
     }
 
@@ -76,7 +77,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> cu
 
     /// <summary>Returns a text such as <c>alias shop now points to shop-v2</c>, or an empty string if there are no aliases.</summary>
     public string Describe(IEnumerable<string> aliases) =>
-        string.Join("; ", aliases.Select(alias => $"alias {alias} now points to {RestoreSelection.Listed(_aliasesInUse[alias])}"));
+        string.Join("; ", aliases.Select(alias => $"alias {alias} now points to {Words.ShortList(_aliasesInUse[alias])}"));
 
     private static string UnversionedName(string name) => VersionSuffix().Replace(name, "");
 

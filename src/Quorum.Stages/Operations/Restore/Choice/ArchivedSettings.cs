@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
 
 namespace Quorum.Operations.Restore.Choice;
 
@@ -22,8 +23,8 @@ internal static class ArchivedSettings
         var changes = affected.Select(index => (index, new JsonObject { [$"{Prefix}*"] = null }));
         await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
 
-        var settings = RestoreSelection.Listed(affected.SelectMany(NamesIn).Distinct());
-        var changed = RestoreSelection.Listed(affected.Select(index => index.Name));
+        var settings = Words.ShortList(affected.SelectMany(NamesIn).Distinct());
+        var changed = Words.ShortList(affected.Select(index => index.Name));
         warn($"settings that this cluster does not recognize were removed from {changed}: {settings}");
     }
 
@@ -41,7 +42,7 @@ internal static class ArchivedSettings
         if (archived is []) return;
 
         await client.PutSettingsAsync(reset, cancellation);
-        warn($"restored cluster settings that this cluster does not recognize were removed: {RestoreSelection.Listed(archived)}");
+        warn($"restored cluster settings that this cluster does not recognize were removed: {Words.ShortList(archived)}");
     }
 
     private static IEnumerable<string> NamesIn(IndexSettings index) => WithoutPrefix(index.All.Keys);

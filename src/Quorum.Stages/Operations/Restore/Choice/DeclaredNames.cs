@@ -39,7 +39,7 @@ internal sealed class DeclaredNames(IndexStore store, SnapshotCatalogue catalogu
                 select (Remedy)Advice.Rerun.With("--restore-indices", indices).With("--restore-snapshot", snapshot.Snapshot);
             throw new StageException(
                 $"Nothing was changed: Quorum cannot tell which index had the alias {alias} in snapshot {snapshot.Snapshot}, "
-                    + $"taken {Durations.Day(snapshot.Started)}. It has {RestoreSelection.Listed(IndicesIn(snapshot, alias, record))}. "
+                    + $"taken {Durations.Day(snapshot.Started)}. It has {Words.ShortList(IndicesIn(snapshot, alias, record))}. "
                     + "A higher number is usually newer, but a snapshot from the middle of a rebuild has only a part of that index.",
                 Remedy.Join(choices));
         }

@@ -57,7 +57,7 @@ internal sealed class DrillChoice(
         if (requestedName is not null && snapshot.Indices.Contains(requestedName))
             return [CandidateOf(requestedName, await client.CountAsync(requestedName, cancellation))];
 
-        var contentsText = $"it holds: {RestoreSelection.Listed(FullSnapshots.UserIndexNames(snapshot.Indices))}";
+        var contentsText = $"it holds: {Words.ShortList(FullSnapshots.UserIndexNames(snapshot.Indices))}";
         var backingIndices = streams.GetValueOrDefault(requestedName ?? "", []).Intersect(snapshot.Indices).ToHashSet();
         if (requestedName is not null && backingIndices.Count == 0)
             throw new StageException(
@@ -77,7 +77,7 @@ internal sealed class DrillChoice(
         if (notComparable.Count > 0 && notComparable.Count == selected.Count)
             throw new StageException(
                 "Nothing was restored, because the drill found only closed indices or searchable snapshots, which it cannot verify: "
-                    + $"{RestoreSelection.Listed(notComparable)}.",
+                    + $"{Words.ShortList(notComparable)}.",
                 $"open a closed index, or create a regular index with documents and take a snapshot, then {Advice.Rerun}");
 
         throw new StageException(

@@ -62,7 +62,7 @@ internal static partial class HiddenIndices
         if (!await AreEmptyAsync(client, target.Placeholders, target, cancellation))
             throw new StageException(
                 "The restore stopped, because it would overwrite new documents in a hidden index that was empty when the run began. "
-                    + $"The index is one of {RestoreSelection.Listed(target.Placeholders)}. "
+                    + $"The index is one of {Words.ShortList(target.Placeholders)}. "
                     + "If you run the restore again, it keeps that index and skips the snapshot's version of it.",
                 Advice.Rerun);
 

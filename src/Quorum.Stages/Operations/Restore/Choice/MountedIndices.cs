@@ -28,7 +28,7 @@ internal static class MountedIndices
         var repositories = await client.RepositoriesAsync(cancellation);
         if (repositories.Any(each => !each.Name.StartsWith(RepositoryGoal.DefaultName, StringComparison.Ordinal))) return;
 
-        var names = RestoreSelection.Listed(mounted.Select(index => index.Name));
+        var names = Words.ShortList(mounted.Select(index => index.Name));
         throw new StageException(
             $"Nothing was changed: {names} cannot be restored. Each index named here is a mounted searchable snapshot, "
                 + "whose data is in a repository that this cluster does not have.",

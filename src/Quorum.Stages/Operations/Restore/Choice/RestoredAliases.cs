@@ -1,6 +1,7 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Snapshots.Choice;
+using Quorum.Foundation;
 using Quorum.Operations.Restore.Steps;
 
 namespace Quorum.Operations.Restore.Choice;
@@ -50,7 +51,7 @@ internal sealed class RestoredAliases(
             if (joined is []) continue;
 
             await RemoveAsync(name, joined, cancellation);
-            var aliases = RestoreSelection.Listed(joined);
+            var aliases = Words.ShortList(joined);
             warn($"{name} was restored without the alias {aliases}, because {_rule.Describe(joined)}");
         }
 
@@ -92,7 +93,7 @@ internal sealed class RestoredAliases(
     private async Task StartWithoutAliasesAsync(RestoreOrder restoreRequest, string why, CancellationToken cancellation)
     {
         await RestoreAsync(restoreRequest with { IncludesAliases = false }, cancellation);
-        warn($"restored {RestoreSelection.Listed(restoreRequest.Names)} without aliases, because {why}");
+        warn($"restored {Words.ShortList(restoreRequest.Names)} without aliases, because {why}");
     }
 
     private async Task ClearArchivedAsync(IReadOnlyList<string> names, CancellationToken cancellation)

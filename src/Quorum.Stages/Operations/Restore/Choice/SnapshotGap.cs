@@ -34,7 +34,7 @@ internal static class SnapshotGap
     /// <param name="command">The command that brings the missing indices from the previous snapshot.</param>
     public static Problem Warning(SnapshotContent snapshot, SnapshotContent previous, List<string> missing, Advice command) =>
         Problem.Warning(
-            $"snapshot {snapshot.Snapshot} lacks {RestoreSelection.Listed(missing)}, which the previous snapshot has. "
+            $"snapshot {snapshot.Snapshot} lacks {Words.ShortList(missing)}, which the previous snapshot has. "
                 + "A snapshot misses an index that ILM shrinks or downsamples while it runs",
             $"unless that data was deleted on purpose, take it from the snapshot of {Durations.Day(previous.Started)}: {command}");
 }

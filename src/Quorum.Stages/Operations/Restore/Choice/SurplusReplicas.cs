@@ -2,6 +2,7 @@ using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
+using Quorum.Foundation;
 
 namespace Quorum.Operations.Restore.Choice;
 
@@ -20,7 +21,7 @@ internal static class SurplusReplicas
     }
 
     public static string Describe(IEnumerable<string> indices, int replicas) =>
-        $"the replicas of {RestoreSelection.Listed(indices)} are reduced to {replicas}, because this cluster has too few nodes for more";
+        $"the replicas of {Words.ShortList(indices)} are reduced to {replicas}, because this cluster has too few nodes for more";
 
     public static async Task RemoveAsync(
         ElasticsearchClient client,

@@ -82,9 +82,9 @@ internal sealed class LiveRetentions(RestoreSession session)
         }
 
         foreach (var policy in shortened.GroupBy(Describe, index => index.Name))
-            session.Run.Output.Say($"The ILM policy {policy.Key} has changed, and manages {RestoreSelection.Listed(policy)}");
+            session.Run.Output.Say($"The ILM policy {policy.Key} has changed, and manages {Words.ShortList(policy)}");
 
-        var policies = RestoreSelection.Listed(shortened.Select(Describe));
+        var policies = Words.ShortList(shortened.Select(Describe));
         await Hold.SaveFormerModeAsync(LifecycleHold.KeptStoppedPrefix + policies);
         await StopAsync();
         return [LifecycleWarnings.KeptStopped(policies)];

@@ -56,7 +56,7 @@ internal sealed class LiveSnapshotPolicies(RestoreSession session)
         }
         catch (ElasticsearchException refusal) when (!refusal.IsTemporary)
         {
-            session.Problems.Add(new(
+            session.Note(new Problem(
                 $"The snapshot policy {name} could not be put back after the restore: {refusal.Reason}",
                 $"fix the cause, then store it again: {PutCommand(name, body)}"));
             return false;
@@ -72,7 +72,7 @@ internal sealed class LiveSnapshotPolicies(RestoreSession session)
         // Without the former policies, the removed one may be the older form of a policy that took this cluster's snapshots.
         var what = $"the restored snapshot policy {name} was removed, because its retention would delete existing snapshots";
         Remedy remedy = $"if you need {name}, check its retention and recreate it: {PutCommand(name, body)}";
-        session.Problems.Add(new(what, remedy) { IsWarning = knowsFormerPolicies });
+        session.Note(new Problem(what, remedy) { IsWarning = knowsFormerPolicies });
     }
 
     /// <summary>Any retention deletes each snapshot of its policy sooner or later, because the policy keeps taking new ones.</summary>

@@ -30,7 +30,7 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         var paused = await reader.ReadAsync(run.Context.Clock.Now);
         await ArchivedSettings.ClearAsync(client, paused.Select(index => index.Index), _warnings.Add, Cancellation);
         if (paused.Where(index => LifecycleMark.HasOnlyACopy(index.Index)).Select(index => index.Name).ToList() is [_, ..] recovered)
-            _warnings.Add($"{RestoreSelection.Listed(recovered)} had no ILM policy in the snapshot, because a restore or a move was "
+            _warnings.Add($"{Words.ShortList(recovered)} had no ILM policy in the snapshot, because a restore or a move was "
                 + "unfinished when it was taken; Quorum went by the policy that this earlier run had noted");
 
         if (paused.FindAll(index => index.StuckStream is not null) is [_, ..] stuck)
@@ -104,7 +104,7 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
 
         if (rolledOver is []) return;
 
-        _warnings.Add($"Quorum rolled over the data stream {RestoreSelection.Listed(rolledOver)}, because the snapshot lacks its newest "
+        _warnings.Add($"Quorum rolled over the data stream {Words.ShortList(rolledOver)}, because the snapshot lacks its newest "
             + "write index. The age of the last restored backing index counts from now");
     }
 
@@ -125,7 +125,7 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         foreach (var batch in paused.GroupBy(index => (index.Mark.Policy, index.NextAction), index => index.Name))
         {
             var (policy, nextAction) = batch.Key;
-            var names = RestoreSelection.Listed(batch);
+            var names = Words.ShortList(batch);
             if (nextAction == NextLifecycleAction.RollsOver)
                 _warnings.Add($"after this restore, ILM policy \"{policy}\" will soon roll over {names}, because max_age has passed; "
                     + "no action is needed");

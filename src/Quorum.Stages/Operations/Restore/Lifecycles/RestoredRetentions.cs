@@ -68,7 +68,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
         if (retention == TimeSpan.Zero) return;
 
-        warn($"the data in {RestoreSelection.Listed(expiring.Select(index => index.Name))} may be old enough to expire at once. "
+        warn($"the data in {Words.ShortList(expiring.Select(index => index.Name))} may be old enough to expire at once. "
             + $"To keep it, Quorum made the retention of {stream} count from now. "
             + $"The data expires at {Durations.Day(clock.Now + retention)}");
     }

@@ -79,7 +79,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
 
         var droppedFilters = UnsatisfiableFilters();
         if (droppedFilters.Length > 0)
-            warn($"restored {name} without the allocation filters that no node matches: {RestoreSelection.Listed(droppedFilters)}");
+            warn($"restored {name} without the allocation filters that no node matches: {Words.ShortList(droppedFilters)}");
     }
 
     public async Task<bool> HasReplacedAsync(CancellationToken cancellation) =>

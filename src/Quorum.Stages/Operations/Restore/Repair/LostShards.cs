@@ -46,7 +46,7 @@ internal sealed record LostShards(string Index, IReadOnlyList<PrimaryDiagnosis> 
         if (Diagnoses.Count > 0 && AbsentSlots.Count > 0)
             return new(
                 $"Quorum does not restore {this}, because its data may be on a slot that is not in the cluster: "
-                    + $"{RestoreSelection.Listed(AbsentSlots)}",
+                    + $"{Words.ShortList(AbsentSlots)}",
                 $"find out how to recover the slot with {Advice.Status}\nif the slot cannot be recovered: {Advice.Docs("red")}");
 
         var recoverable = Diagnoses.FirstOrDefault(search => !search.IsLost);

@@ -105,8 +105,8 @@ internal sealed class IndexRestore(
         await AliasesOf(plan).StartAsync(restoreRequest, cancellation);
         if (droppedFilters.Length == 0) return;
 
-        var filters = RestoreSelection.Listed(droppedFilters);
-        warn($"restored {RestoreSelection.Listed(names)} without the allocation filters that no node matches: {filters}");
+        var filters = Words.ShortList(droppedFilters);
+        warn($"restored {Words.ShortList(names)} without the allocation filters that no node matches: {filters}");
     }
 
     private async Task ProtectLoneBackingIndicesAsync(RestorePlan plan, CancellationToken cancellation)

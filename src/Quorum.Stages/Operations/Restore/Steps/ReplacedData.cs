@@ -19,7 +19,7 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
 
     public IEnumerable<string> Lines => IsEmpty ? [] :
     [
-        $"  first   stop the shippers of {RestoreSelection.Listed(Names)}: a write would recreate a deleted index and fail the restore",
+        $"  first   stop the shippers of {Words.ShortList(Names)}: a write would recreate a deleted index and fail the restore",
         $"  delete  {Words.List(Names)}, with all their documents",
     ];
 

@@ -100,7 +100,7 @@ internal sealed class RestorePlan
     public override string ToString()
     {
         var restored = Indices.Select(index => Request.Prefix + NameOf(index));
-        return $"{Listed([.. restored, .. Features])} from {Snapshot.Snapshot}";
+        return $"{Words.ShortList([.. restored, .. Features])} from {Snapshot.Snapshot}";
     }
 
     public IEnumerable<string> Lines()
@@ -114,21 +114,22 @@ internal sealed class RestorePlan
             yield return RestoreLine(indices);
 
             var filters = UnsatisfiableFilters(indices);
-            if (filters.Length > 0) yield return $"          without the allocation filters that no node matches: {Listed(filters)}";
+            if (filters.Length > 0)
+            yield return $"          without the allocation filters that no node matches: {Words.ShortList(filters)}";
         }
 
         var rest = byName.Skip(MaxLines).ToList();
         if (rest.Count > 0) yield return $"  and     {rest.Count} more: {SizeOf(rest.SelectMany(indices => indices))}";
 
         if (Unfinished() is [_, ..] unfinished)
-            yield return $"  skip    {Listed(unfinished)}, which ILM had not finished building from an index that is restored";
+            yield return $"  skip    {Words.ShortList(unfinished)}, which ILM had not finished building from an index that is restored";
 
         foreach (var feature in Features) yield return $"  replace {ContentOf(feature)}";
 
         if (Request.IsWholeCluster)
         {
             var leftOut = SkippedNames().ToList();
-            if (leftOut.Count > 0) yield return $"  skip    {Listed(leftOut)}";
+            if (leftOut.Count > 0) yield return $"  skip    {Words.ShortList(leftOut)}";
         }
 
         if (Pending.Count > 0)
@@ -246,7 +247,8 @@ internal sealed class RestorePlan
             if (requested.Count == 0) continue;
 
             yield return new(
-                $"{Listed(requested)} is a system index, and can be restored only as part of the feature state {feature.FeatureName}",
+                $"{Words.ShortList(requested)} is a system index, "
+                + $"and can be restored only as part of the feature state {feature.FeatureName}",
                 Advice.To("RestoreData").With("--restore-features", feature.FeatureName));
         }
 
@@ -254,7 +256,7 @@ internal sealed class RestorePlan
 
         var namesInSnapshot = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexNameVariants.OriginalName)).Concat(Snapshot.DataStreams);
         foreach (var alias in Request.Indices.Where(_target.Aliases.ContainsKey).Except(namesInSnapshot))
-            yield return new($"{alias} is an alias of {Listed(_target.Aliases[alias])}", "specify the indices, not their alias");
+            yield return new($"{alias} is an alias of {Words.ShortList(_target.Aliases[alias])}", "specify the indices, not their alias");
     }
 
     private IEnumerable<Problem> VersionProblems()
@@ -293,7 +295,7 @@ internal sealed class RestorePlan
             var reason = Request.ReplacesExisting
                 ? "these names are taken by something that --restore-replace does not delete, such as an alias of another index"
                 : "a restore overwrites nothing, and these names already exist";
-            yield return new($"{reason}: {Listed(namesInUse)}", remedy);
+            yield return new($"{reason}: {Words.ShortList(namesInUse)}", remedy);
             yield break;
         }
 
@@ -303,7 +305,7 @@ internal sealed class RestorePlan
         var existingNames = _target.Names.Where(IsUserData).Order().ToList();
         if (existingNames.Count > 0)
             yield return new(
-                $"a full restore needs an empty cluster, but this cluster has {Listed(existingNames)}",
+                $"a full restore needs an empty cluster, but this cluster has {Words.ShortList(existingNames)}",
                 $"restore only the data: {Advice.Rerun.With("--restore-indices", "*")}");
     }
 

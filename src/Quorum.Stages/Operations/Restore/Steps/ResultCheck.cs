@@ -37,18 +37,6 @@ internal sealed partial class ResultCheck(ElasticsearchClient client, Cancellati
     /// <summary>Turns the names of the missing indices into problems.</summary>
     public Func<IReadOnlySet<string>, IEnumerable<Problem>> DescribeMissing { get; init; } = _ => [];
 
-    /// <summary>Ends a command that has done all that it could. It fails unless all problems are warnings.</summary>
-    public static StageOutcome Conclude(
-        CommandRun run, StageOutcome outcome, IReadOnlyList<Problem?> problems, Func<string, Remedy, StageException> createError)
-    {
-        outcome = outcome.Warn(problems.OfType<Problem>().DistinctBy(problem => problem.What).Where(problem => problem.IsWarning));
-        if (Problem.ToException(problems) is not { } error) return outcome;
-
-        run.Output.Say($"Finished, except for the problems below: {outcome.Summary}");
-        foreach (var warning in outcome.Facts.Where(fact => fact.Key == StageOutcome.Warning)) run.Progress.Warn(warning.Value);
-        throw createError(error.Message, error.Remedy.Then(outcome.Next));
-    }
-
     /// <param name="expected">The indices that the command has brought.</param>
     public async Task<List<Problem>> RunAsync(IReadOnlyList<string> expected)
     {

@@ -40,7 +40,7 @@ internal sealed record GuardedRun(
 
     public QuorumSettings Settings => Context.Settings;
 
-    public PlannedImage Image => Results.Image ??= new(Context);
+    public PlannedImage Image => Results.Images.Planned ??= new(Context);
 
     public ClusterDeclarations Declarations => field ??= new(Context);
 
@@ -53,13 +53,13 @@ internal sealed record GuardedRun(
     /// <returns>Null in the preview of a first deployment.</returns>
     public async Task<ProvisionedCluster?> ClusterAsync()
     {
-        if (Results.Cluster is { } known) return known;
+        if (Results.Cluster.Newest is { } known) return known;
 
         try
         {
             if (IsPreview && await Context.CreateProvisionStage().FindOutputsAsync(Settings, Cancellation) is null) return null;
 
-            return Results.ExistingCluster = await Context.FindClusterAsync(Cancellation);
+            return Results.Cluster.Existing = await Context.FindClusterAsync(Cancellation);
         }
         catch (StageException failure) when (IsPreview && failure is not WrongStackException)
         {
@@ -68,17 +68,14 @@ internal sealed record GuardedRun(
     }
 
     /// <summary>Finds the cluster once for all checks before the image is built, so that its nodes are asked for a master once.</summary>
-    public Task<ProvisionedCluster> ClusterBeforeTheBuildAsync() => Cached(() => Context.FindClusterAsync(Cancellation));
+    public Task<ProvisionedCluster> ClusterBeforeTheBuildAsync() => Results.Plan.Cluster ??= Context.FindClusterAsync(Cancellation);
 
-    public Task<StackPlan> StackPlanAsync() => Cached(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
+    public Task<StackPlan> StackPlanAsync() => Results.Plan.Stack ??= new StackUpdate(Context, Progress).PlanAsync(Cancellation);
 
-    public Task<RollPreview> PreviewRollAsync() => Cached(() => RollPreview.CreateAsync(Context, Results.Cluster, Image, Cancellation));
+    public Task<RollPreview> PreviewRollAsync() =>
+        Results.Plan.Roll ??= RollPreview.CreateAsync(Context, Results.Cluster.Newest, Image, Cancellation);
 
-    public Task<DeclaredPlan> ReadDeclaredPlanAsync() => Cached(async () =>
-    {
-        var roll = await PreviewRollAsync();
-        return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.HasSteps);
-    });
+    public Task<DeclaredPlan> ReadDeclaredPlanAsync() => Results.Plan.Declarations ??= PlanDeclarationsAsync();
 
     /// <summary>
     /// Skips a check when running as the workflows' read-only role. AWS would deny the call, and the denial would show up in audits.
@@ -99,14 +96,9 @@ internal sealed record GuardedRun(
     public StageOutcome AddTo(StageOutcome outcome) =>
         outcome.With([.. Notes]).Warn(Warnings).Warn(SkippedGuardLines.Select(guards => $"not checked: {guards}"));
 
-    /// <summary>
-    /// Computes a value once, and shares it between a preview's safety checks and its output. The value does not become stale, because a
-    /// preview changes nothing.
-    /// </summary>
-    private T Cached<T>(Func<T> make) where T : class
+    private async Task<DeclaredPlan> PlanDeclarationsAsync()
     {
-        var known = Results.Of<T>() ?? make();
-        Results.Store(known);
-        return known;
+        var roll = await PreviewRollAsync();
+        return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.HasSteps);
     }
 }

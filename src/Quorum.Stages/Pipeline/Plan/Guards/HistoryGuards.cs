@@ -27,7 +27,7 @@ internal static class HistoryGuards
     {
         if (run.RemovalGuard is null) return null;
 
-        var tag = run.Results.Built?.Tag ?? await run.Image.TagAsync(run.Cancellation);
+        var tag = run.Results.Images.Built?.Tag ?? await run.Image.TagAsync(run.Cancellation);
         return await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
     }
 

@@ -33,7 +33,7 @@ internal static class NodeGuards
 
         using var httpClient = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, httpClient, run.Context.Clock);
-        var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
+        var image = run.Results.Images.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
         var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);
         var conditions = Preflight.Run(facts, Preflight.BeforeTheRoll, skipped);
         if (run.IsPreview && facts.RoleSession.Error is { } denied && conditions.Refusal is not null)

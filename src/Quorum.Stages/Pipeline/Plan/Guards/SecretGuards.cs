@@ -72,7 +72,7 @@ internal static class SecretGuards
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
 
-        return run.IsPreview || run.Results.Infra is not null
+        return run.IsPreview || run.Results.Cluster.IncludesTheStack
             ? await cluster.Certificates.ReadAsync(run.Cancellation)
             : await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
     }

@@ -69,7 +69,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         var command = new BuildImageCommand();
         await using var runner = RunnerOf(command);
         var outcome = await runner.RunAsync(command, Cancellation);
-        var built = runner.Results.Built!;
+        var built = runner.Results.Images.Built!;
         Assert.Equal(expected, outcome.Result);
         if (built.Digest is null && built.Packed is null)
             left.AddRange(built.Parts.SelectMany(part => new[] { part.Name, $"127.0.0.1:{context!.Settings.LocalPort}/{part.Name}" }));
@@ -80,9 +80,9 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
     {
         var command = new PushToEcrCommand();
         await using var runner = RunnerOf(command);
-        runner.Results.Built = built;
+        runner.Results.Images.Built = built;
         var outcome = await runner.RunAsync(command, Cancellation);
-        return (outcome, runner.Results.Pushed!);
+        return (outcome, runner.Results.Images.Pushed!);
     }
 
     private async Task<JsonNode> ManifestAsync(string tag)

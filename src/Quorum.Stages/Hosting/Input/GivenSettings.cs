@@ -7,7 +7,7 @@ using Quorum.Base.Stack.Pinning;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 
-namespace Quorum.Pipeline.Plan;
+namespace Quorum.Hosting.Input;
 
 /// <summary>Converts a run's parameters into validated settings.</summary>
 internal static class GivenSettings

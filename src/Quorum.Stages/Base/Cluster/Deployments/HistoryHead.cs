@@ -4,7 +4,7 @@ namespace Quorum.Base.Cluster.Deployments;
 /// The SSM parameter <c>roll/deployed</c>. It points to the list of deployments, and repeats that list's result, from which a
 /// damaged list is rebuilt. <c>docs/reference/records.md</c> describes the fields.
 /// </summary>
-internal sealed record LegacyRecord
+internal sealed record HistoryHead
 {
     public DeployedPart? Stack { get; init; }
 
@@ -28,15 +28,9 @@ internal sealed record LegacyRecord
 
     public string[]? KeptVersions { get; init; }
 
-    /// <summary>
-    /// Hashes of the values of the SSM parameter <c>roll/deployed-commit</c> that the list already covers. Any other commit in that
-    /// parameter shows that a release before 1.3.0 has deployed.
-    /// </summary>
-    public string[]? Mirrored { get; init; }
-
     public HistoryPointer? History { get; init; }
 
-    public static LegacyRecord Of(Deployed deployed)
+    public static HistoryHead Of(Deployed deployed)
     {
         var finished = deployed.LastChange is { State: NodeChangeState.Finished, Attempts: not [] } change ? change : null;
         return new()
@@ -69,5 +63,5 @@ internal sealed record LegacyRecord
 
     /// <summary>Returns false if an older release has changed the fields since they were written from this result.</summary>
     public bool MatchesReplayedState(Deployed deployed) =>
-        HistoryStore.TextOf(Of(deployed)) == HistoryStore.TextOf(this with { Mirrored = null, History = null });
+        HistoryStore.TextOf(Of(deployed)) == HistoryStore.TextOf(this with { History = null });
 }
