@@ -34,9 +34,10 @@ internal sealed partial class Rest
     private object CatShards(RestCall call, ClusterState state)
     {
         static object? Waiting(ShardCopy copy, object? value) => copy.Active ? null : value;
-        // Elasticsearch 7 asks a hidden index for its numbers only when it is named.
+        // Before 8.3, Elasticsearch asks a hidden index for its numbers only when it is named.
+        var skipsHidden = call.Node.Version is { Major: < 8 } or { Major: 8, Minor: < 3 } && call["index"] is null;
         bool IsSkipped(IndexState index) => index.Outline.IsClosed
-            || (call.Node.Version.Major < 8 && call["index"] is null && index.Settings.GetValueOrDefault("index.hidden") == "true");
+            || (skipsHidden && index.Settings.GetValueOrDefault("index.hidden") == "true");
         object? LastWrite(ShardCopy copy) => copy.Active && !IsSkipped(copy.Group.Index) ? copy.Group.NextSequence - 1 : null;
         static object? Size(ShardCopy copy) => copy.Active ? new ByteSize(copy.Stored!.ReportedBytes) : null;
         return CatTable.Make(call, Copies(state, call),

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Aws;
 
 namespace Quorum.Scenarios.Features.Declarations.Indices;
@@ -45,6 +46,15 @@ public sealed class BusyNodeTests : IndexScenario
         await RequireUsableAsync(isComplete ? documents : [.. documents, "odd v1"]);
     }
 
+    [Fact]
+    public async Task Copy_OnNodesThatListNoStatisticsOfHiddenIndices_ShowsItsProgress()
+    {
+        var run = await RebuildAsync(() => new SlowOldNodes(Lab));
+
+        Assert.True(run.Succeeded, run.Output);
+        AssertSays(run, $"{Documents} of {Documents} documents");
+    }
+
     private async Task<LabRun> RebuildAsync(Func<DelegatingHandler> nodes)
     {
         var rebuild = await ChangeTypeAsync(Lab);
@@ -81,6 +91,27 @@ public sealed class BusyNodeTests : IndexScenario
             var hasEnded = body.Contains("\"completed\":true", StringComparison.Ordinal);
             response.Dispose();
             return new(hasEnded ? HttpStatusCode.NotFound : response.StatusCode) { Content = new StringContent(hasEnded ? Error : body) };
+        }
+    }
+
+    /// <summary>Takes a minute for a task, and has a hidden index's statistics only if it is named, as nodes before 8.3 do.</summary>
+    private sealed class SlowOldNodes(Lab lab) : DelegatingHandler
+    {
+        private DateTimeOffset? _runsUntil;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+        {
+            var response = await base.SendAsync(request, cancellation);
+            var path = request.RequestUri!.AbsolutePath;
+            var isPoll = path.StartsWith("/_tasks/", StringComparison.Ordinal);
+            if (isPoll) _runsUntil ??= lab.Clock.Now + TimeSpan.FromMinutes(1);
+            if (isPoll && lab.Clock.Now < _runsUntil) response.Content = new StringContent("""{"completed":false}""");
+            if (path != "/_cat/shards" || !(lab.Clock.Now < _runsUntil)) return response;
+
+            var rows = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!.AsArray();
+            foreach (var row in rows.Where(each => $"{each!["index"]}" == Second)) row!["seq_no.max"] = null;
+            response.Content = new StringContent(rows.ToJsonString());
+            return response;
         }
     }
 

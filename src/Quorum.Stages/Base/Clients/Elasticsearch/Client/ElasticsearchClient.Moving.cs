@@ -41,7 +41,7 @@ internal sealed partial class ElasticsearchClient
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var earlier = primaries.ToDictionary(copy => (copy.Index, copy.Shard));
-            var listed = await ListPrimariesAsync(openIndices.Values, cancellation);
+            var listed = await ListPrimariesAsync(openIndices.Keys, cancellation);
             primaries = [.. listed.Select(copy => copy.LacksStatistics ? earlier.GetValueOrDefault((copy.Index, copy.Shard), copy) : copy)];
             if (!primaries.Exists(copy => copy.LacksStatistics && openIndices.ContainsKey(copy.Index))) break;
         }
@@ -71,15 +71,15 @@ internal sealed partial class ElasticsearchClient
         }
     }
 
-    /// <summary>Lists the primaries. Version 7.17 reports a hidden index's statistics only if the request names that index.</summary>
-    private async Task<IEnumerable<ShardStatistics>> ListPrimariesAsync(
-        IEnumerable<IndexSettings> neededIndices, CancellationToken cancellation)
+    /// <summary>
+    /// Lists the primaries. Before 8.3, a hidden index has statistics only if the request names it. Any index may be hidden by now.
+    /// </summary>
+    private async Task<IEnumerable<ShardStatistics>> ListPrimariesAsync(IEnumerable<string> needed, CancellationToken cancellation)
     {
         const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
-        var hidden = neededIndices.Where(index => index.IsOn("index.hidden")).Select(index => index.Name);
         var all = await GetAsync<List<ShardStatistics>>($"/_cat/shards{query}", cancellation);
         var indicesWithoutStats = all.Where(copy => copy is { Prirep: "p", LacksStatistics: true }).Select(copy => copy.Index);
-        var hiddenCopies = await RowsOfAsync<ShardStatistics>("/_cat/shards", hidden.Intersect(indicesWithoutStats), query, cancellation);
+        var hiddenCopies = await RowsOfAsync<ShardStatistics>("/_cat/shards", needed.Intersect(indicesWithoutStats), query, cancellation);
 
         return hiddenCopies.Concat(all).Where(copy => copy.Prirep == "p").DistinctBy(copy => (copy.Index, copy.Shard));
     }
