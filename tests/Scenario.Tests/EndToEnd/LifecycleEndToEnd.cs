@@ -1,6 +1,6 @@
 using Quorum.Base.Input.Settings;
+using Quorum.Scenarios.Features.Retentions;
 using Quorum.Scenarios.Features.Snapshots;
-using Quorum.Scenarios.Guards;
 using Quorum.Scenarios.Operations.Restore.Lifecycles;
 
 namespace Quorum.Scenarios.EndToEnd;

@@ -1,7 +1,7 @@
 using Quorum.Base.Running;
 using Quorum.Features.Declarations.Deploying;
 using Quorum.Foundation;
-using Quorum.Scenarios.Failures.Guards;
+using Quorum.Scenarios.Features.Secrets;
 
 namespace Quorum.Scenarios.Features.Declarations;
 
