@@ -1,6 +1,6 @@
 using Quorum.Base.Running;
 using Quorum.Infra;
-using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Features.History;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Pipeline;

@@ -4,7 +4,7 @@ using Quorum.Base.Running;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.Scenarios.Base.Stack.Company;
-using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Features.History;
 using Quorum.Scenarios.Outages;
 using Quorum.Testing.Machine;
 

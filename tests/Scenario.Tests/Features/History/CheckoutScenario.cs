@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Quorum.Scenarios.Histories;
 
 namespace Quorum.Scenarios.Features.History;
 

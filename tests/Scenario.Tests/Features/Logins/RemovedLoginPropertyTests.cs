@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Features.History;
 
 namespace Quorum.Scenarios.Features.Logins;
 

@@ -1,4 +1,4 @@
-using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Features.History;
 
 namespace Quorum.Scenarios.Features.Status;
 

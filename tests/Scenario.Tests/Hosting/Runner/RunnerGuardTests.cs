@@ -14,7 +14,7 @@ using Quorum.Pipeline.Plan;
 using Quorum.Pipeline.Plan.Guards;
 using Quorum.Pipeline.RollService;
 using Quorum.Rollout.Driving;
-using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Features.History;
 using Quorum.Scenarios.Pipeline.Plan.Guards;
 
 namespace Quorum.Scenarios.Hosting.Runner;

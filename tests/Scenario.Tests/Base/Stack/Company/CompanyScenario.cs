@@ -4,7 +4,7 @@ using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Iam;
-using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Features.History;
 
 namespace Quorum.Scenarios.Base.Stack.Company;
 

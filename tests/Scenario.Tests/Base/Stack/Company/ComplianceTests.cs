@@ -4,7 +4,7 @@ using Quorum.Infra.Config;
 using Quorum.Infra.Export;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ssm;
-using Quorum.Scenarios.Histories;
+using Quorum.Scenarios.Features.History;
 using Quorum.Scenarios.Pipeline;
 
 namespace Quorum.Scenarios.Base.Stack.Company;

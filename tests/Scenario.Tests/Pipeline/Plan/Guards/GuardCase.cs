@@ -3,8 +3,8 @@ using Quorum.Base.Clients.Aws;
 using Quorum.Infra;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Scenarios.Failures;
+using Quorum.Scenarios.Features.History;
 using Quorum.Scenarios.Features.Retentions;
-using Quorum.Scenarios.Histories;
 using Quorum.Scenarios.Operations.Restore.Lifecycles;
 
 namespace Quorum.Scenarios.Pipeline.Plan.Guards;
