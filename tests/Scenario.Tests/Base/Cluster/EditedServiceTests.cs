@@ -1,4 +1,6 @@
-namespace Quorum.Scenarios.Leftovers;
+using Quorum.Scenarios.Leftovers;
+
+namespace Quorum.Scenarios.Base.Cluster;
 
 /// <summary>Tests that an edit in the ECS console is reported as one.</summary>
 public sealed class EditedServiceTests : LeftoverScenario

@@ -1,7 +1,7 @@
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.LocalCloud.Elasticsearch;
 
-namespace Quorum.Scenarios.Busy;
+namespace Quorum.Scenarios.Operations.Roll;
 
 /// <summary>Tests that a long drain does not delay snapshots, and keeps the team's own allocation filter in effect.</summary>
 public sealed class DrainTests : LabScenario

@@ -1,7 +1,7 @@
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Models.Elasticsearch;
 
-namespace Quorum.Scenarios.Busy;
+namespace Quorum.Scenarios.Pipeline.SmokeTestCluster;
 
 /// <summary>
 /// Scenarios in which two long shard moves use up a node's concurrent recoveries, so new primaries on that node must wait for replicas.

@@ -1,4 +1,4 @@
-namespace Quorum.Scenarios.Busy;
+namespace Quorum.Scenarios.Operations.Restore;
 
 /// <summary>Tests that large documents pass through a slow tunnel, in compressed pages with a size limit in bytes.</summary>
 public sealed class LargeDocumentTests : LabScenario

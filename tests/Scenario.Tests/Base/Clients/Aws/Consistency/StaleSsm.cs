@@ -1,7 +1,7 @@
 using Quorum.LocalCloud.Ssm;
 using Quorum.Models.Kernel;
 
-namespace Quorum.Scenarios.Consistency;
+namespace Quorum.Scenarios.Base.Clients.Aws.Consistency;
 
 internal static class StaleSsm
 {

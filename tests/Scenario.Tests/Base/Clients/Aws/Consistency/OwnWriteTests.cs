@@ -2,7 +2,7 @@ using Quorum.Base.Clients.Aws;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 
-namespace Quorum.Scenarios.Consistency;
+namespace Quorum.Scenarios.Base.Clients.Aws.Consistency;
 
 /// <summary>A run reads what it has written to SSM, and still sees what other runs write afterwards.</summary>
 public sealed class OwnWriteTests : LabScenario, IDisposable

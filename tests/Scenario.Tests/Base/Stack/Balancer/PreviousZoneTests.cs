@@ -3,7 +3,7 @@ using Quorum.Features.Kibana;
 using Quorum.LocalCloud.Apply;
 using Quorum.Scenarios.Base.Stack.Company;
 
-namespace Quorum.Scenarios.Outages;
+namespace Quorum.Scenarios.Base.Stack.Balancer;
 
 /// <summary>Tests the load balancer and Kibana when a zone is replaced, and when the previous zone's resources are deleted.</summary>
 public sealed class PreviousZoneTests : CompanyScenario

@@ -1,9 +1,10 @@
 using Quorum.Base.Cluster.Security;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Operations.Rotation;
+using Quorum.Scenarios.Base.Clients.Aws.Consistency;
 using Quorum.Scenarios.Features.Certificates;
 
-namespace Quorum.Scenarios.Consistency;
+namespace Quorum.Scenarios.Operations.Rotation;
 
 /// <summary>A rotation drops the old CA only when ECS shows that no slot needs it.</summary>
 public sealed class RotationGuardTests : LabScenario

@@ -2,7 +2,7 @@ using Quorum.Models.Kernel;
 using Quorum.Scenarios.Interruptions;
 using Quorum.Scenarios.Interruptions.Ends;
 
-namespace Quorum.Scenarios.Consistency;
+namespace Quorum.Scenarios.Base.Clients.Aws.Consistency;
 
 /// <summary>
 /// SSM returns earlier values for a few seconds after each write. Every changing command, and a second command that follows it at once,

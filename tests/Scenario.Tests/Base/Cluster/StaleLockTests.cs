@@ -2,8 +2,9 @@ using Quorum.Base.Cluster;
 using Quorum.Base.Running;
 using Quorum.Models.Kernel;
 using Quorum.Rollout.Driving;
+using Quorum.Scenarios.Base.Clients.Aws.Consistency;
 
-namespace Quorum.Scenarios.Consistency;
+namespace Quorum.Scenarios.Base.Cluster;
 
 public sealed class StaleLockTests : LabScenario
 {

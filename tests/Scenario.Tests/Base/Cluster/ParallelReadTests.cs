@@ -3,7 +3,7 @@ using System.Reflection;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
 
-namespace Quorum.Scenarios.Busy;
+namespace Quorum.Scenarios.Base.Cluster;
 
 /// <summary>Smoke and Status read in parallel, and all their reads share one <see cref="ProvisionedCluster"/>.</summary>
 public sealed class ParallelReadTests : LabScenario
