@@ -9,18 +9,10 @@ internal static class AllBenchmarks
         ["deploy"] = Deployments.RunAsync,
         ["targets"] = EveryTarget.RunAsync,
         ["roll"] = Rolls.RunAsync,
-        ["restart-loops"] = RestartLoops.RunAsync,
         ["move"] = Moves.RunAsync,
         ["rebuild"] = Rebuilds.RunAsync,
         ["access"] = AccessMethods.RunAsync,
-        ["tests"] = Suite.RunAsync,
         ["push"] = Pushes.RunAsync,
-        ["rehearsal"] = Rehearsals.RunAsync,
-        ["context"] = ContextMemory.RunAsync,
-        ["large-cluster"] = LargeCluster.RunAsync,
-        ["busy-cluster"] = BusyCluster.RunAsync,
-        ["many-slots"] = ManySlots.RunAsync,
         ["warm-start"] = WarmStart.RunAsync,
-        ["embedded-aws"] = EmbeddedAws.RunAsync,
     };
 }

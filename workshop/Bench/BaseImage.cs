@@ -8,9 +8,6 @@ internal sealed record BaseImage(string Name, Version Version)
     /// <summary>The only test image of 9.x has a known problem, in a feature that no measurement uses.</summary>
     public const string AllowedVersions = "time-series-divergence-9.5";
 
-    /// <summary>The build options that select this image.</summary>
-    public string[] Options => ["--base-image", Name, "--elasticsearch-version", $"{Version}", "--allow-versions", AllowedVersions];
-
     public bool HasSecurity => !Name.StartsWith(QuorumSettings.TestImages, StringComparison.Ordinal);
 
     /// <returns>The newest image, preferring images with security, or the reason why no image is available.</returns>

@@ -2,53 +2,37 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Bench;
 
-/// <summary>A first, an unchanged and a changed deployment. The unchanged one stands beside what a team without a tool writes.</summary>
+/// <summary>Compares a deployment that changes nothing with the script that a team without a tool writes.</summary>
 internal static partial class Deployments
 {
     private const string Point = "6 simulated nodes";
-    private const double UnchangedAim = 1.5, ChangedAim = 4;
+    private const double UnchangedAim = 1.5;
 
     public static async Task RunAsync(Measurements bench)
     {
-        await using var sandbox = new Sandbox(bench.Root, "simulated");
-        var first = await DeployAsync(bench, sandbox, "Where a first Deploy's time goes");
-        bench.Add(new(Point, "first `Deploy`", "s", [first]));
-        await UnchangedAsync(bench, sandbox);
-        List<double> changed = [];
-        for (var run = 1; run <= bench.Runs; run++)
-        {
-            File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# change {run}\n");
-            changed.Add(await DeployAsync(bench, sandbox, "Where a changed Deploy's time goes"));
-        }
-        bench.Add(new(Point, "changed configuration", "s", changed) { Aim = ChangedAim });
-    }
-
-    private static async Task UnchangedAsync(Measurements bench, Sandbox sandbox)
-    {
-        const string what = "unchanged `Deploy`";
+        await using var sandbox = new Sandbox(bench.Root);
+        await sandbox.BuildAsync("Deploy");
         var (script, whyNot) = await DeployScript.FindAsync(sandbox);
         List<double> ours = [], alone = [];
         // The first run of each fills its caches, and is not counted.
         await sandbox.BuildAsync("Deploy");
-        if (script is not null) await script.RunAsync(update: false);
+        if (script is not null) await script.RunAsync();
         for (var run = 0; run < bench.Runs; run++)
         {
-            ours.Add(await DeployAsync(bench, sandbox, "Where an unchanged Deploy's time goes"));
-            if (script is not null) alone.Add(await Measurements.SecondsAsync(() => script.RunAsync(update: false)));
+            ours.Add(await DeployAsync(bench, sandbox));
+            if (script is not null) alone.Add(await Measurements.SecondsAsync(script.RunAsync));
         }
-        bench.Add(new(Point, what, "s", ours, "a script", alone)
+        bench.Add(new(Point, "unchanged `Deploy`", "s", ours, "a script", alone)
         {
             Aim = UnchangedAim,
             Skipped = whyNot,
         });
-        if (script is null) return;
-        var updating = await Measurements.SecondsAsync(() => script.RunAsync(update: true));
-        bench.Add(new(Point, what, "s", ours, "with `update-service`", [updating]));
-        await script.RemoveImageAsync();
+        if (script is not null) await script.RemoveImageAsync();
     }
 
-    private static async Task<double> DeployAsync(Measurements bench, Sandbox sandbox, string title)
+    private static async Task<double> DeployAsync(Measurements bench, Sandbox sandbox)
     {
+        const string title = "Where an unchanged Deploy's time goes";
         var said = "";
         var seconds = await Measurements.SecondsAsync(async () => said = await sandbox.BuildAsync("Deploy"));
         bench.Texts[title] = string.Join('\n', said.Split('\n').Where(line => StageLine().IsMatch(line)).Select(line => line.TrimEnd()));
@@ -85,15 +69,12 @@ internal sealed class DeployScript(Sandbox sandbox, string baseImage, string con
         return (new(sandbox, image.Name, context, cluster, services.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)), "");
     }
 
-    /// <param name="update">Also what it takes to bring a change out; ECS finds that nothing is another than it was.</param>
-    public async Task RunAsync(bool update)
+    public async Task RunAsync()
     {
         var shell = sandbox.Shell;
         await shell.RunAsync(
             "docker", "build", "-q", "--force-rm", "--network", "none", "-t", Image, "--build-arg", $"BASE_IMAGE={baseImage}", context);
         await shell.RunAsync("docker", "push", "-q", Image);
-        foreach (var service in update ? services : [])
-            await shell.RunAsync("aws", "ecs", "update-service", "--cluster", cluster, "--service", service);
         await shell.RunAsync("aws", ["ecs", "wait", "services-stable", "--cluster", cluster, "--services", .. services]);
     }
 

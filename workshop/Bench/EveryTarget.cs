@@ -40,7 +40,7 @@ internal static class EveryTarget
         List<(Target Target, string Line)> lines = [];
         foreach (var cluster in Clusters)
         {
-            await using var sandbox = new Sandbox(bench.Root, "simulated");
+            await using var sandbox = new Sandbox(bench.Root);
             await SetUpAsync(sandbox, cluster);
             foreach (var target in Targets)
             {

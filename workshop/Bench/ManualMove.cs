@@ -7,7 +7,7 @@ namespace Quorum.Bench;
 
 /// <summary>
 /// Repeats the last round of a finished move with Elasticsearch's restore API. It uses the move's own snapshots, so both have the same
-/// changes to copy. Each result is a write pause in seconds, which includes the time of the last snapshot.
+/// changes to copy. The result is a write pause in seconds, which includes the time of the last snapshot.
 /// </summary>
 internal sealed class ManualMove(Lab lab, OldNode old, PlainClient newCluster, MoveTimes move)
 {
@@ -22,19 +22,13 @@ internal sealed class ManualMove(Lab lab, OldNode old, PlainClient newCluster, M
         await newCluster.SendAsync("PUT", Repository, $$$"""{"type":"fs","settings":{"readonly":true,"location":"{{{location}}}"}}""");
     }
 
-    public async Task<double> RestoreEverythingAsync()
-    {
-        await DeleteIndicesAsync(newCluster);
-        return await MeasurePauseAsync(AllIndices);
-    }
-
     /// <summary>Restores the previous snapshot before the pause. Elasticsearch then reuses the files of the closed index.</summary>
     public async Task<double> RestoreChangesAsync()
     {
         await CloseChangedIndexAsync();
-        await RestoreAsync(move.PreviousSnapshot, move.ChangedIndex);
+        await RestoreAsync(move.PreviousSnapshot);
         await CloseChangedIndexAsync();
-        return await MeasurePauseAsync(move.ChangedIndex);
+        return await MeasurePauseAsync();
     }
 
     public async Task CleanUpAsync(bool includesOldCluster)
@@ -50,9 +44,9 @@ internal sealed class ManualMove(Lab lab, OldNode old, PlainClient newCluster, M
         await UntilGreenAsync();
     }
 
-    private async Task<double> MeasurePauseAsync(string indices)
+    private async Task<double> MeasurePauseAsync()
     {
-        var restoreSeconds = await Measurements.SecondsAsync(() => RestoreAsync(move.LastSnapshot, indices));
+        var restoreSeconds = await Measurements.SecondsAsync(() => RestoreAsync(move.LastSnapshot));
 
         var expected = await CountAsync(old.Client);
         var restored = await CountAsync(newCluster);
@@ -60,9 +54,9 @@ internal sealed class ManualMove(Lab lab, OldNode old, PlainClient newCluster, M
         return move.SnapshotSeconds + restoreSeconds;
     }
 
-    private async Task RestoreAsync(string snapshot, string indices)
+    private async Task RestoreAsync(string snapshot)
     {
-        await newCluster.SendAsync("POST", $"{Repository}/{snapshot}/_restore", $$"""{"indices":"{{indices}}"}""");
+        await newCluster.SendAsync("POST", $"{Repository}/{snapshot}/_restore", $$"""{"indices":"{{move.ChangedIndex}}"}""");
         await UntilGreenAsync();
     }
 

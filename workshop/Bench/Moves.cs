@@ -3,7 +3,7 @@ using Quorum.Scenarios.EndToEnd.Seeds;
 
 namespace Quorum.Bench;
 
-/// <summary>Measures how long writes must pause for <c>MoveIn</c>, compared with two ways to restore the same snapshots by hand.</summary>
+/// <summary>Measures how long writes must pause for <c>MoveIn</c>, compared with restoring the same snapshots by hand.</summary>
 internal static class Moves
 {
     private const string Heading = "Write pause when moving from 7.17 to 3 real nodes";
@@ -35,7 +35,7 @@ internal static class Moves
 
         async Task CompareAsync(string label, Func<Task<MoveTimes>> moveAsync)
         {
-            List<double> pauses = [], incremental = [], full = [];
+            List<double> pauses = [], incremental = [];
             for (var pair = 1; pair <= bench.Runs; pair++)
             {
                 lab.BeginScenario(PairLimit);
@@ -46,15 +46,12 @@ internal static class Moves
                 var manual = new ManualMove(lab, old, newCluster, times);
                 await manual.RegisterRepositoryAsync();
                 incremental.Add(await manual.RestoreChangesAsync());
-                var isLastPair = pair == bench.Runs;
-                if (isLastPair) full.Add(await manual.RestoreEverythingAsync());
-                await manual.CleanUpAsync(includesOldCluster: isLastPair);
+                await manual.CleanUpAsync(includesOldCluster: pair == bench.Runs);
                 Console.Error.WriteLine($"pair {pair} of {bench.Runs}: {pauses[^1]:0.0} s against {incremental[^1]:0.0} s");
             }
 
             var ratios = pauses.Zip(incremental, (pause, peer) => pause / peer);
             bench.Add(new(Heading, label, "s", pauses, "incremental restore", incremental));
-            bench.Add(new(Heading, label, "s", pauses, "full restore", full));
             bench.Add(new(Heading, $"times as long, pair by pair ({label})", "×", [.. ratios]) { Aim = TargetRatio });
         }
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Bench;
@@ -26,14 +25,10 @@ internal sealed class RollComparison(Lab lab)
         return (sixNodes, "");
     }
 
-    /// <returns>The duration of the first deployment, in seconds.</returns>
-    public async Task<double> DeployAsync()
+    public async Task DeployAsync()
     {
-        var watch = Stopwatch.StartNew();
         await lab.MustDeployAsync();
-        var duration = watch.Elapsed.TotalSeconds;
         await lab.FillAsync("kept", Documents, replicas: 1);
-        return duration;
     }
 
     /// <summary>
@@ -49,10 +44,10 @@ internal sealed class RollComparison(Lab lab)
         return new(RestartTimes.Of(run.Roll!.Steps, nodes.ToDictionary(node => node.Name, node => node.Started!.Value)), run.Proof!);
     }
 
-    public async Task<RollMeasurement> RunScriptAsync(Func<Lab, Task<RollMeasurement>> script)
+    public async Task<RollMeasurement> RunScriptAsync()
     {
         await UntilGreenAsync();
-        return await script(lab);
+        return await ScriptedRoll.RunWaitingForGreenAsync(lab);
     }
 
     private async Task UntilGreenAsync()

@@ -3,7 +3,7 @@ using Quorum.Rollout.Reporting;
 namespace Quorum.Bench;
 
 /// <summary>
-/// Compares a roll of 6 real nodes with security against Elastic's documented rolling restart, and breaks both times down by phase.
+/// Compares a roll of 6 real nodes with security against Elastic's documented rolling restart.
 /// </summary>
 internal static class Rolls
 {
@@ -23,7 +23,7 @@ internal static class Rolls
 
         await using var lab = await Lab.OpenAsync(sixNodes, LabMode.Real);
         var comparison = new RollComparison(lab);
-        bench.Add(new(Heading, "first `Deploy`", "s", [await comparison.DeployAsync()]));
+        await comparison.DeployAsync();
 
         List<RollMeasurement> rolls = [], scriptRuns = [];
         for (var pair = 1; pair <= bench.Runs; pair++)
@@ -31,7 +31,7 @@ internal static class Rolls
             // The order alternates, so that a machine that gets faster or slower favours neither side.
             var isQuorumFirst = int.IsOddInteger(pair);
             if (isQuorumFirst) rolls.Add(await comparison.RollAsync());
-            scriptRuns.Add(await comparison.RunScriptAsync(ScriptedRoll.RunWaitingForGreenAsync));
+            scriptRuns.Add(await comparison.RunScriptAsync());
             if (!isQuorumFirst) rolls.Add(await comparison.RollAsync());
 
             Console.Error.WriteLine($"pair {pair} of {bench.Runs}: {rolls[^1].Seconds:0} s against {scriptRuns[^1].Seconds:0} s");
@@ -46,19 +46,10 @@ internal static class Rolls
         var ratios = rolls.Zip(scriptRuns, (roll, script) => script.Seconds / roll.Seconds);
         bench.Add(new(Heading, "a roll", "s", rolls.ConvertAll(run => run.Seconds), Peer, scriptRuns.ConvertAll(run => run.Seconds)));
         bench.Add(new(Heading, SpeedupLabel, "×", [.. ratios]) { Aim = TargetSpeedup, MoreIsBetter = true });
-        bench.Add(new(Heading, "total time with red health", "s", [RedSeconds(rolls)], Peer, [RedSeconds(scriptRuns)]) { Aim = 0 });
         bench.Add(new(Heading, "longest wait of a client", "s", LongestWaits(rolls), Peer, LongestWaits(scriptRuns)));
-        string[] parts = ["mean: drain", "mean: stop", "mean: start", "mean: join", "mean: recovery", "mean: the rest"];
-        foreach (var (index, part) in parts.Index())
-            bench.Add(new(Heading, part, "s", [MeanPhaseSeconds(rolls, index)], Peer, [MeanPhaseSeconds(scriptRuns, index)]));
     }
 
-    private static double RedSeconds(List<RollMeasurement> runs) => runs.Sum(run => run.Proof.RedSeconds);
-
     private static List<double> LongestWaits(List<RollMeasurement> runs) => runs.ConvertAll(run => run.Proof.LongestWait.TotalSeconds);
-
-    private static double MeanPhaseSeconds(List<RollMeasurement> runs, int part) =>
-        runs.Average(run => run.Sets.Sum(set => set.Seconds.ElementAt(part)));
 
     private static string Timeline(RollMeasurement run) => string.Join('\n', [
         Line($"{run.Seconds:0.0} in all", RestartTimes.Phases),

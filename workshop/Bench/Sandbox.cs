@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
@@ -13,12 +15,12 @@ internal sealed class Sandbox : IAsyncDisposable
     private readonly string _repository;
     private readonly string[] _options;
 
-    public Sandbox(string repository, string runtime, params string[] options)
+    public Sandbox(string repository)
     {
         _repository = repository;
         Root = Directory.CreateTempSubdirectory("quorum-bench-").FullName;
-        Port = Server.FreePort();
-        _options = ["--local-port", $"{Port}", "--local-runtime", runtime, .. options];
+        Port = FreePort();
+        _options = ["--local-port", $"{Port}", "--local-runtime", "simulated"];
         var images = Directory.EnumerateFiles(Path.Combine(repository, "images"), "*", SearchOption.AllDirectories);
         foreach (var file in images.Append(Path.Combine(repository, ".nuke", "parameters.json")))
         {
@@ -48,9 +50,14 @@ internal sealed class Sandbox : IAsyncDisposable
 
     private string Script => Path.Combine(_repository, "build.sh");
 
-    public Task<string> BuildAsync(params string[] words) => Shell.RunAsync(Script, [.. words, .. _options]);
+    public static int FreePort()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return ((IPEndPoint)listener.LocalEndpoint).Port;
+    }
 
-    public Task<double> PeakMegabytesAsync(params string[] words) => Shell.PeakMegabytesAsync(Script, [.. words, .. _options]);
+    public Task<string> BuildAsync(params string[] words) => Shell.RunAsync(Script, [.. words, .. _options]);
 
     public Task<Costs> CostsAsync(params string[] words) => Costs.MeasureAsync(Shell, Script, [.. words, .. _options]);
 

@@ -19,8 +19,6 @@ internal sealed record Shell(string Folder, IReadOnlyDictionary<string, string> 
     /// <summary>A program that hangs must not cost the other rows.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
-    private static readonly TimeSpan MemoryLook = TimeSpan.FromMilliseconds(10);
-
     public Shell With(string name, string value) =>
         this with { Environment = new Dictionary<string, string>(Environment) { [name] = value } };
 
@@ -29,27 +27,6 @@ internal sealed record Shell(string Folder, IReadOnlyDictionary<string, string> 
     {
         using var process = Start(file, arguments);
         return await OutputAsync(process);
-    }
-
-    /// <summary>Runs a program and returns its largest resident set, without that of its children.</summary>
-    public async Task<double> PeakMegabytesAsync(string file, params string[] arguments)
-    {
-        using var process = Start(file, arguments);
-        var (ended, peak) = (OutputAsync(process), 0L);
-        try
-        {
-            for (; !ended.IsCompleted; await Task.Delay(MemoryLook))
-            {
-                process.Refresh();
-                peak = Math.Max(peak, Math.Max(process.PeakWorkingSet64, process.WorkingSet64));
-            }
-        }
-        catch (InvalidOperationException)
-        {
-            // It ended between two looks.
-        }
-        await ended;
-        return peak / 1e6;
     }
 
     private static async Task<string> OutputAsync(Process process)
@@ -79,7 +56,7 @@ internal sealed record Shell(string Folder, IReadOnlyDictionary<string, string> 
         }
     }
 
-    public Process Start(string file, params string[] arguments)
+    private Process Start(string file, params string[] arguments)
     {
         var start = new ProcessStartInfo(file, arguments)
         {

@@ -39,7 +39,7 @@ internal static class UsersTable
 
     private sealed record Headline(string Label, string Benchmark, string RowPrefix)
     {
-        /// <summary>Selects one of the rows with the prefix. Where there are several peers, the first row has the fastest.</summary>
+        /// <summary>Selects one of the rows with the prefix.</summary>
         public Index Match { get; init; }
     }
 }

@@ -5,18 +5,17 @@ internal static class WarmStart
 {
     public static async Task RunAsync(Measurements bench)
     {
-        string[] nothingToDo = ["LocalDown", "--local-port", $"{Server.FreePort()}"];
-        await StockAsync(nothingToDo);
-        foreach (var (what, words) in ((string, string[])[])[("`--help`", ["--help"]), ("a target with nothing to do", nothingToDo)])
-        {
-            Task Ours() => bench.Shell.RunAsync(Path.Combine(bench.Root, "build.sh"), words);
-            await Ours();
-            List<double> ours = [];
-            for (var run = 0; run < bench.Runs; run++) ours.Add(await Measurements.SecondsAsync(Ours));
-            var stock = await Measurements.SecondsAsync(() => StockAsync(words));
-            bench.Add(new("Warm start", what, "s", ours, "stock Nuke", [stock]));
-        }
+        // The first run of each compiles the build, and is not counted.
+        await StockAsync();
+        await OursAsync();
 
-        Task StockAsync(string[] words) => bench.Shell.RunAsync(Path.Combine(bench.Root, "workshop", "Bench", "stock", "build.sh"), words);
+        List<double> ours = [];
+        for (var run = 0; run < bench.Runs; run++) ours.Add(await Measurements.SecondsAsync(OursAsync));
+        var stock = await Measurements.SecondsAsync(StockAsync);
+        bench.Add(new("Warm start", "`--help`", "s", ours, "stock Nuke", [stock]));
+
+        Task OursAsync() => bench.Shell.RunAsync(Path.Combine(bench.Root, "build.sh"), "--help");
+
+        Task StockAsync() => bench.Shell.RunAsync(Path.Combine(bench.Root, "workshop", "Bench", "stock", "build.sh"), "--help");
     }
 }

@@ -8,8 +8,8 @@ namespace Quorum.Workshop;
 public interface IBench : IStage
 {
     [Parameter(
-        "Bench: what to measure, names joined by +: first-cluster, deploy, targets, roll, restart-loops, move, rebuild, access, tests, "
-        + "push, rehearsal, context, many-slots, large-cluster, busy-cluster, warm-start, embedded-aws; all when not given")]
+        "Bench: what to measure, names joined by +: first-cluster, deploy, targets, roll, move, rebuild, access, push, warm-start; "
+        + "all when not given")]
     [ReadAs(ParameterKind.Names)]
     string? BenchPoints => TryGetValue(() => BenchPoints);
 
@@ -20,8 +20,7 @@ public interface IBench : IStage
     bool BenchPublish => TryGetValue<bool?>(() => BenchPublish) ?? false;
 
     Target Bench => _ => _
-        .Description(
-            "Times Quorum's startup, deployments, rolls and AWS emulator against alternatives; writes artifacts/bench.md and bench.json")
+        .Description("Times Quorum's startup, deployments and rolls against alternatives; writes artifacts/bench.md and bench.json")
         .Executes(() => Session.ShowAsync(nameof(Bench), _ =>
         {
             string?[] arguments = [BenchPoints, BenchRuns is null ? null : $"runs={BenchRuns}", BenchPublish ? "publish" : null];

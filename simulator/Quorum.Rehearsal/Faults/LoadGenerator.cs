@@ -13,6 +13,9 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
 
     private static readonly TimeSpan MoveInterval = TimeSpan.FromSeconds(5);
 
+    /// <summary>The first snapshot starts early, so that even a short roll overlaps with a snapshot.</summary>
+    private static readonly TimeSpan FirstSnapshotWithin = TimeSpan.FromMinutes(5);
+
     private readonly SeededRandom _random = world.Random.Fork("weather");
     private bool _hasEnded;
 
@@ -35,7 +38,7 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
         if (load.SnapshotEverySeconds == 0) return;
 
         var interval = TimeSpan.FromSeconds(load.SnapshotEverySeconds);
-        var firstDelay = TimeSpan.FromSeconds(load.FirstSnapshotWithinSeconds) * _random.NextDouble();
+        var firstDelay = FirstSnapshotWithin * _random.NextDouble();
         Repeat(firstDelay, interval, () => world.StartSnapshot(TimeSpan.FromSeconds(load.SnapshotSeconds)));
     }
 

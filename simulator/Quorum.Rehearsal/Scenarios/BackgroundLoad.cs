@@ -13,9 +13,6 @@ internal sealed record BackgroundLoad(int Moves, double SnapshotEverySeconds, do
 {
     private const double LoadProbability = 0.3;
 
-    /// <summary>The latest start of the first snapshot. The default is early so that even a short roll overlaps with a snapshot.</summary>
-    public double FirstSnapshotWithinSeconds { get; init; } = 300;
-
     /// <summary>The interval between index rollovers, or 0 for no rollovers.</summary>
     public double RolloverEverySeconds { get; init; }
 
