@@ -161,7 +161,7 @@ internal sealed partial class Lab
         List<InputProblem> problems = [.. CommandRunner.Problems(plan), .. UnreadOptions.Of(input, plan)];
         if (problems.Count > 0) throw new InputException(problems);
 
-        var warnings = GivenSettings.ProfileProblems(settings).Concat(GivenSettings.SlotProblems(settings, plan));
+        var warnings = SettingsWarnings.OfProfile(settings).Concat(SettingsWarnings.OfSlots(settings, plan));
         foreach (var warning in warnings) screen.Write($"Warning: {warning}\n");
 
         var console = Terminal.Create(screen, redirected: true, _ => null);

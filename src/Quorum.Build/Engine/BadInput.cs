@@ -45,11 +45,11 @@ internal static class BadInput
     /// </summary>
     public static void Warn(QuorumSettings settings, BuildInput input, IEnumerable<Command> commands)
     {
-        var warnings = GivenSettings.Warnings(settings).Concat(GivenSettings.SlotProblems(settings, commands));
+        var warnings = SettingsWarnings.Of(settings).Concat(SettingsWarnings.OfSlots(settings, commands));
         foreach (var warning in warnings) DataOutput.Stderr.Say($"Warning: {warning}");
 
         var github = new GitHubActions(RunEnvironment.Get, Console.Error, Redaction.Shared);
-        foreach (var unused in GivenSettings.IneffectiveSettings(settings, input))
+        foreach (var unused in GroupDefault.Warnings(settings.Infra, input))
         {
             var file = unused.Place is { IsFile: true } ? unused.Place : null;
             if (!github.IsActive) DataOutput.Stderr.Say($"Warning: {unused}");

@@ -3,7 +3,6 @@ using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 using Quorum.Hosting.Input;
 using Quorum.Infra;
-using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

@@ -4,7 +4,6 @@ using Quorum.Build.Engine;
 using Quorum.Foundation;
 using Quorum.Hosting.Input;
 using Quorum.Hosting.Runner;
-using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

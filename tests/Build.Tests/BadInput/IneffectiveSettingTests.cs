@@ -5,7 +5,6 @@ using Quorum.Foundation;
 using Quorum.Hosting.Input;
 using Quorum.Infra;
 using Quorum.Infra.Config;
-using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 
@@ -189,7 +188,7 @@ public sealed class IneffectiveSettingTests
     {
         try
         {
-            return [.. GivenSettings.IneffectiveSettings(GivenSettings.Read(input), input)];
+            return [.. GroupDefault.Warnings(GivenSettings.Read(input).Infra, input)];
         }
         catch (InputException refusal)
         {

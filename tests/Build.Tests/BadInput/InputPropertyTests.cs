@@ -3,7 +3,6 @@ using CsCheck;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
 using Quorum.Hosting.Input;
-using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

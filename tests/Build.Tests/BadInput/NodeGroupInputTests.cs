@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Quorum.Hosting.Input;
-using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

@@ -40,15 +40,15 @@ public sealed class RepositoryFileTests : IDisposable
     public void AmiLock_WithoutAField_NamesIt(string fields, string expectedText)
     {
         _root.Write(AmiLock.FileName, $$"""{ "local": { "ami": "{{Ami}}", {{fields}} } }""");
-        Assert.EndsWith(expectedText, Assert.Throws<StageException>(() => GivenSettings.Warnings(Settings()).ToList()).Message);
+        Assert.EndsWith(expectedText, Assert.Throws<StageException>(() => SettingsWarnings.Of(Settings()).ToList()).Message);
     }
 
     [Fact]
     public void AmiLock_OfAnotherRegion_IsAWarning()
     {
         _root.Write(AmiLock.FileName, $$"""{ "local": { "ami": "{{Ami}}", "region": "eu-west-1", "architecture": "x86_64" } }""");
-        Assert.Empty(GivenSettings.Warnings(Settings("--deploy-region eu-west-1")));
-        Assert.Contains("for eu-west-1 and x86_64, not for us-east-1", Assert.Single(GivenSettings.Warnings(Settings())));
+        Assert.Empty(SettingsWarnings.Of(Settings("--deploy-region eu-west-1")));
+        Assert.Contains("for eu-west-1 and x86_64, not for us-east-1", Assert.Single(SettingsWarnings.Of(Settings())));
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class RepositoryFileTests : IDisposable
 
         Assert.Equal(isUsed, RollPolicies.For(Settings()).KnownVersions.Names.Contains("ours"));
         Assert.Equal(isUsed, Record.Exception(() => Settings("--allow-versions ours")) is null);
-        Assert.Equal(isUsed, !GivenSettings.Warnings(Settings()).Any());
+        Assert.Equal(isUsed, !SettingsWarnings.Of(Settings()).Any());
     }
 
     [Theory]

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Quorum.Base.Input.Settings;
 using Quorum.Hosting.Input;
-using Quorum.Pipeline.Plan;
 
 namespace Build.Tests.BadInput;
 

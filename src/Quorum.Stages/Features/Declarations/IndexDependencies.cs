@@ -1,6 +1,5 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Foundation;
 

@@ -1,9 +1,4 @@
-using Quorum.Base.Clients.Git;
 using Quorum.Base.Input.Settings;
-using Quorum.Base.Running;
-using Quorum.Base.Stack.Engines;
-using Quorum.Base.Stack.Graph;
-using Quorum.Base.Stack.Pinning;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 
@@ -39,32 +34,6 @@ internal static class GivenSettings
     /// <summary>Returns the JSON schema of the build's parameters files.</summary>
     public static string Schema(BuildShape build) => ParameterSchema.Of(build, SkippableRules.Names);
 
-    /// <summary>Warns about repository files that are valid but unused, and about safety overrides that are saved in a file.</summary>
-    /// <exception cref="StageException">A file is damaged.</exception>
-    public static IEnumerable<string> Warnings(QuorumSettings settings)
-    {
-        if (AmiLock.WhyUnused(settings) is { } amiLockWarning) yield return amiLockWarning;
-        if (KnownVersionsFile.WhyUnused(settings.Root) is { } versionsFileWarning) yield return versionsFileWarning;
-        foreach (var warning in ProfileProblems(settings)) yield return warning;
-    }
-
-    /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
-    internal static IEnumerable<string> ProfileProblems(QuorumSettings settings) =>
-        settings.Consent.StoredConsentWarnings.Concat(LocalProfileFileWarnings(settings))
-            .Concat(PulumiVariables.Warnings(settings))
-            .Concat(GitProblems(settings));
-
-    /// <summary>
-    /// Returns warnings about the slots that the checkout configures, but only if the run deploys. Other commands describe the deployed
-    /// cluster, whose slots may differ.
-    /// </summary>
-    internal static IEnumerable<string> SlotProblems(QuorumSettings settings, IEnumerable<Command> commands) =>
-        commands.Any(command => command.DeployTarget is not null) ? RoleWarnings.Of(settings.Infra.Slots) : [];
-
-    /// <summary>Returns the settings that have no effect because every node group overrides them.</summary>
-    internal static IEnumerable<InputProblem> IneffectiveSettings(QuorumSettings settings, BuildInput input) =>
-        GroupDefault.Warnings(settings.Infra, input);
-
     /// <summary>Returns the parsing errors together with the validation errors, so that the user sees all problems at once.</summary>
     public static IReadOnlyList<InputProblem> AllProblems(BuildInput input)
     {
@@ -83,22 +52,6 @@ internal static class GivenSettings
                 .Where(problem => input.Problems.All(reported => reported.Parameter != problem.Parameter));
             return [.. input.Problems, .. validationProblems];
         }
-    }
-
-    private static IEnumerable<string> GitProblems(QuorumSettings settings)
-    {
-        if (new Checkout(settings.Root).FindGitRefusal() is { } refusal)
-            yield return $"{refusal.What}, so Quorum cannot compare it with the deployed commit; {refusal.Remedy}";
-    }
-
-    private static IEnumerable<string> LocalProfileFileWarnings(QuorumSettings settings)
-    {
-        var file = ParameterFile.NameOf(settings.Profile);
-        if (file == ParameterFile.For(settings.Profile) || !File.Exists(Path.Combine(settings.Root, file))) yield break;
-
-        yield return $"{file} is ignored unless you pass --profile {settings.Profile}. "
-            + "A command without --profile changes the same local cluster, but without this file's values. "
-            + $"Move the values to {ParameterFile.Common}, or give the file another profile name, such as parameters.dev.json";
     }
 
     /// <summary>Accepts the empty values that Bootstrap fills in, and ignores the account of the embedded AWS if it is inherited.</summary>

@@ -1,13 +1,7 @@
 using Quorum.Base.Clients.Git;
 using Quorum.Base.Cluster;
-using Quorum.Base.Cluster.Deployments;
-using Quorum.Base.Cluster.Expiry;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
-using Quorum.Base.Stack.Graph;
-using Quorum.Features.Capacity;
-using Quorum.Features.Declarations.Deploying;
-using Quorum.Features.Status;
 using Quorum.Foundation;
 using Quorum.Operations.Drills;
 using Quorum.Operations.Roll;

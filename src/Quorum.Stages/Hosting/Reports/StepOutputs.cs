@@ -1,9 +1,5 @@
-using Quorum.Base.Cluster.Expiry;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Display;
-using Quorum.Features.Capacity;
-using Quorum.Features.Declarations.Deploying;
-using Quorum.Features.History;
 using Quorum.Operations.Roll;
 using Quorum.Pipeline.SmokeTestCluster;
 

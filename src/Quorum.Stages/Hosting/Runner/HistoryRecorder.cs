@@ -1,7 +1,6 @@
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Running;
-using Quorum.Features.History;
 using Quorum.Foundation;
 using Quorum.Hosting.Reports;
 using Quorum.Pipeline.RollService;

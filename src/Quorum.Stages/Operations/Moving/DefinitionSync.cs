@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Sharing;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Operations.Restore.Steps;
 

@@ -4,7 +4,6 @@ using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Known;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
 

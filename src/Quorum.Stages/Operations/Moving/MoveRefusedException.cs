@@ -1,5 +1,4 @@
 using Quorum.Base.Input.Settings;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
 namespace Quorum.Operations.Moving;

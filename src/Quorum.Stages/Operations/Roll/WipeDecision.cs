@@ -1,4 +1,3 @@
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;

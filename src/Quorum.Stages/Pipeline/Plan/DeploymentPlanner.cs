@@ -6,7 +6,6 @@ using Quorum.Features.History;
 using Quorum.Features.Updates;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
-using Quorum.Hosting.Input;
 using Quorum.Pipeline.Plan.Guards;
 
 namespace Quorum.Pipeline.Plan;
@@ -28,7 +27,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             ? []
             : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RevertNotice}."];
         var problems = facts.Problems;
-        var profileWarnings = GivenSettings.ProfileProblems(Settings)
+        var profileWarnings = SettingsWarnings.OfProfile(Settings)
             .Concat(RoleWarnings.Of(Settings.Infra.Slots))
             .Concat(new Update(Settings.Root).ReleaseWarnings());
 

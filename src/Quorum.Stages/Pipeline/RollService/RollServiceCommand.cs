@@ -1,7 +1,6 @@
 using Quorum.Base.Cluster;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
-using Quorum.Base.Stack.Graph;
 using Quorum.Features.Declarations.Deploying;
 using Quorum.Features.History;
 using Quorum.Features.Images;

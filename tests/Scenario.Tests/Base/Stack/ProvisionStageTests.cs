@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Cluster;
 using Quorum.Base.Stack;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Changes;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
@@ -12,7 +11,6 @@ using Quorum.Base.Stack.Engines;
 using Quorum.Base.Stack.Graph;
 using Quorum.Features.Status;
 using Quorum.Foundation;
-using Quorum.Infra;
 using Quorum.Operations.Destroying;
 using Quorum.Operations.Roll;
 using Quorum.Operations.Rotation;

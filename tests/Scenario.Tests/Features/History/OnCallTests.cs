@@ -1,9 +1,5 @@
-using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Changes;
-using Quorum.Base.Stack.Graph;
 using Quorum.Infra;
-using Quorum.LocalCloud.Apply;
-using Quorum.LocalCloud.Ssm;
 using Quorum.Rollout;
 using Quorum.Testing.Machine;
 

@@ -1,6 +1,5 @@
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Changes;
-using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Foundation;

@@ -1,6 +1,5 @@
 using Quorum.Base.Clients.Changes;
 using Quorum.Base.Running;
-using Quorum.Foundation;
 
 namespace Quorum.Base.Cluster.Deployments;
 

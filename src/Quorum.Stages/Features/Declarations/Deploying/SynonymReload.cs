@@ -2,7 +2,6 @@ using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Deploying;

@@ -1,7 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Sharing;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
 

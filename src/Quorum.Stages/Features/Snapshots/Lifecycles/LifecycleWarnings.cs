@@ -1,7 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Running;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Snapshots.Lifecycles;

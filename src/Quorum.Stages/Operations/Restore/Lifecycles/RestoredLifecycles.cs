@@ -3,7 +3,6 @@ using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster;
 using Quorum.Base.Running;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Foundation;
 using Quorum.Operations.Restore.Choice;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;

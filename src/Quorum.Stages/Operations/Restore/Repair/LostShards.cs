@@ -1,5 +1,4 @@
 using Quorum.Base.Clients.Elasticsearch;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
 

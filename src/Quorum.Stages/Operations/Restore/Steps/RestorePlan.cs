@@ -115,7 +115,7 @@ internal sealed class RestorePlan
 
             var filters = UnsatisfiableFilters(indices);
             if (filters.Length > 0)
-            yield return $"          without the allocation filters that no node matches: {Words.ShortList(filters)}";
+                yield return $"          without the allocation filters that no node matches: {Words.ShortList(filters)}";
         }
 
         var rest = byName.Skip(MaxLines).ToList();
