@@ -1,3 +1,4 @@
+using System.Reflection;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Alarms;
@@ -46,9 +47,9 @@ internal sealed class TargetCommands(BuildInput input)
 
     public LocalUpCommand LocalUp => new();
 
-    public LocalDownCommand LocalDown => new(Forget: input.IsOn(nameof(ILocalCloud.Forget)));
+    public LocalDownCommand LocalDown => Create<LocalDownCommand>();
 
-    public BuildImageCommand BuildImage => new(Confirm: Consent(nameof(IDestroy.Confirm)))
+    public BuildImageCommand BuildImage => Create<BuildImageCommand>() with
     {
         IsPartOfDeployment = input.Targets.Count == 0 || input.Targets.Except(ImageOnlyTargets).Any(),
         SkipsTheStack = input.Items(BuildShape.Skip).Contains(nameof(IProvisionInfra.ProvisionInfra)),
@@ -60,36 +61,23 @@ internal sealed class TargetCommands(BuildInput input)
 
     public PushToEcrCommand PushToEcr => new();
 
-    public ProvisionInfraCommand ProvisionInfra => new(Confirm: Consent(nameof(IDestroy.Confirm)));
+    public ProvisionInfraCommand ProvisionInfra => Create<ProvisionInfraCommand>();
 
     public PinAmiCommand PinAmi => new();
 
-    public RollServiceCommand RollService => new(Confirm: Consent(nameof(IDestroy.Confirm)));
+    public RollServiceCommand RollService => Create<RollServiceCommand>();
 
-    public SmokeTestClusterCommand SmokeTestCluster => new(
-        input.Root,
-        Since: Text(nameof(IStage.Since)),
-        WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
+    public SmokeTestClusterCommand SmokeTestCluster => Create<SmokeTestClusterCommand>();
 
-    public SmokeCommand Smoke => new(
-        input.Root,
-        Since: Text(nameof(IStage.Since)),
-        WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
+    public SmokeCommand Smoke => Create<SmokeCommand>();
 
-    public PlanCommand Plan => new(input.Root, Since: Text(nameof(IStage.Since))) { OwnTargets = OwnTargetsOfDeploy };
+    public PlanCommand Plan => Create<PlanCommand>() with { OwnTargets = OwnTargetsOfDeploy };
 
-    public StatusCommand Status => new(
-        Watch: input.IsOn(nameof(IInspect.Watch)),
-        Json: input.IsOn(nameof(IInspect.Json)));
+    public StatusCommand Status => Create<StatusCommand>();
 
-    public LogsCommand Logs => new(LogsOf: Text(nameof(IInspect.LogsOf)), Since: Text(nameof(IStage.Since)));
+    public LogsCommand Logs => Create<LogsCommand>();
 
-    public CurlCommand Curl => new(
-        CurlPath: Text(nameof(IInspect.CurlPath)),
-        CurlMethod: Text(nameof(IInspect.CurlMethod)),
-        CurlBody: Text(nameof(IInspect.CurlBody)),
-        CurlAs: Text(nameof(IInspect.CurlAs)),
-        Confirm: Consent(nameof(IDestroy.Confirm)))
+    public CurlCommand Curl => Create<CurlCommand>() with
     {
         ClusterName = Text(nameof(IClusterParameters.ClusterName)),
     };
@@ -98,25 +86,15 @@ internal sealed class TargetCommands(BuildInput input)
 
     public TestAlarmCommand TestAlarm => new();
 
-    public ConnectCommand Connect => new(
-        ConnectPort: Text(nameof(IOperate.ConnectPort)),
-        ConnectAs: Text(nameof(IOperate.ConnectAs)));
+    public ConnectCommand Connect => Create<ConnectCommand>();
 
-    public KibanaCommand Kibana => new(
-        ConnectPort: Text(nameof(IOperate.ConnectPort)),
-        ConnectAs: Text(nameof(IOperate.ConnectAs)));
+    public KibanaCommand Kibana => Create<KibanaCommand>();
 
     public RotateSecretsCommand RotateSecrets => new();
 
-    public KeystoreCommand Keystore => new(
-        input.Root,
-        KeystoreSetting: Text(nameof(IOperate.KeystoreSetting)),
-        KeystoreFile: Text(nameof(IOperate.KeystoreFile)),
-        KeystoreRemove: input.IsOn(nameof(IOperate.KeystoreRemove)),
-        KeystoreOf: Text(nameof(IOperate.KeystoreOf)),
-        KeystoreVersion: Text(nameof(IOperate.KeystoreVersion)));
+    public KeystoreCommand Keystore => Create<KeystoreCommand>();
 
-    public RefreshInstancesCommand RefreshInstances => new(SlotToRefresh: Text(nameof(IOperate.SlotToRefresh)));
+    public RefreshInstancesCommand RefreshInstances => Create<RefreshInstancesCommand>();
 
     public RenewCertificatesCommand RenewCertificates => new();
 
@@ -126,75 +104,35 @@ internal sealed class TargetCommands(BuildInput input)
 
     public StartSlotsCommand StartSlots => new();
 
-    public RestartCommand Restart => new(SlotToRestart: Text(nameof(IOperate.SlotToRestart)));
+    public RestartCommand Restart => Create<RestartCommand>();
 
-    public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)), Confirm: Consent(nameof(IDestroy.Confirm)));
+    public RollbackCommand Rollback => Create<RollbackCommand>();
 
-    public ApplicationCommand Application => new(
-        ApplicationName: Text(nameof(IApplications.ApplicationName)),
-        LoginAction: Text(nameof(IApplications.LoginAction)),
-        ApplicationRights: Text(nameof(IApplications.ApplicationRights)),
-        LoginKey: Text(nameof(IApplications.LoginKey)));
+    public ApplicationCommand Application => Create<ApplicationCommand>();
 
-    public ReaderCommand Reader => new(
-        ReaderName: Text(nameof(IApplications.ReaderName)),
-        ReaderIndices: Text(nameof(IApplications.ReaderIndices)),
-        LoginAction: Text(nameof(IApplications.LoginAction)));
+    public ReaderCommand Reader => Create<ReaderCommand>();
 
-    public MonitoringCommand Monitoring => new(
-        MonitoringName: Text(nameof(IApplications.MonitoringName)),
-        LoginAction: Text(nameof(IApplications.LoginAction)),
-        LoginKey: Text(nameof(IApplications.LoginKey)));
+    public MonitoringCommand Monitoring => Create<MonitoringCommand>();
 
-    public ShipperCommand Shipper => new(
-        ShipperName: Text(nameof(IApplications.ShipperName)),
-        ShipperIndices: Text(nameof(IApplications.ShipperIndices)),
-        LoginAction: Text(nameof(IApplications.LoginAction)),
-        LoginKey: Text(nameof(IApplications.LoginKey)));
+    public ShipperCommand Shipper => Create<ShipperCommand>();
 
-    public SnapshotCommand Snapshot => new(
-        SnapshotChecksums: input.IsOn(nameof(ISnapshots.SnapshotChecksums)),
-        SnapshotList: input.IsOn(nameof(ISnapshots.SnapshotList)));
+    public SnapshotCommand Snapshot => Create<SnapshotCommand>();
 
-    public RestoreDrillCommand RestoreDrill => new(DrillIndex: Text(nameof(ISnapshots.DrillIndex)));
+    public RestoreDrillCommand RestoreDrill => Create<RestoreDrillCommand>();
 
-    public RestoreDataCommand RestoreData => new(
-        RestoreSnapshot: Text(nameof(IRecover.RestoreSnapshot)),
-        RestoreIndices: Text(nameof(IRecover.RestoreIndices)),
-        RestoreFeatures: Text(nameof(IRecover.RestoreFeatures)),
-        RestorePrefix: Text(nameof(IRecover.RestorePrefix)),
-        RestoreFrom: Text(nameof(IRecover.RestoreFrom)),
-        RestoreBefore: Text(nameof(IRecover.RestoreBefore)),
-        RestoreReplace: input.IsOn(nameof(IRecover.RestoreReplace)),
-        Confirm: Consent(nameof(IDestroy.Confirm)));
+    public RestoreDataCommand RestoreData => Create<RestoreDataCommand>();
 
-    public MoveInCommand MoveIn => new(
-        MoveFrom: Text(nameof(IRecover.MoveFrom)),
-        MoveIndices: Text(nameof(IRecover.MoveIndices)),
-        MoveExcept: Text(nameof(IRecover.MoveExcept)),
-        MoveSnapshot: Text(nameof(IRecover.MoveSnapshot)),
-        MoveOldCluster: Text(nameof(IRecover.MoveOldCluster)),
-        MoveLast: input.IsOn(nameof(IRecover.MoveLast)),
-        MoveGiveUp: Text(nameof(IRecover.MoveGiveUp)),
-        Confirm: Consent(nameof(IDestroy.Confirm)));
+    public MoveInCommand MoveIn => Create<MoveInCommand>();
 
-    public WipeSlotCommand WipeSlot => new(
-        SlotToWipe: Text(nameof(IRecover.SlotToWipe)),
-        NewVolume: input.IsOn(nameof(IRecover.NewVolume)),
-        Confirm: Consent(nameof(IDestroy.Confirm)));
+    public WipeSlotCommand WipeSlot => Create<WipeSlotCommand>();
 
-    public DrillCommand Drill => new(
-        DrillKind: Text(nameof(IDrill.DrillKind)),
-        DrillSlot: Text(nameof(IDrill.DrillSlot)),
-        WriteProbe: input.IsOn(nameof(IClusterParameters.WriteProbe)));
+    public DrillCommand Drill => Create<DrillCommand>();
 
-    public DestroyCommand Destroy => new(
-        DeleteData: Consent(nameof(IDestroy.DeleteData)),
-        Confirm: Consent(nameof(IDestroy.Confirm)));
+    public DestroyCommand Destroy => Create<DestroyCommand>();
 
-    public BootstrapCommand Bootstrap => new(Confirm: Consent(nameof(IDestroy.Confirm))) { IsOnlyTarget = input.Targets is ["Bootstrap"] };
+    public BootstrapCommand Bootstrap => Create<BootstrapCommand>() with { IsOnlyTarget = input.Targets is ["Bootstrap"] };
 
-    public UpdateCommand Update => new(input.Root);
+    public UpdateCommand Update => Create<UpdateCommand>();
 
     public ExportCommand Export => new();
 
@@ -202,6 +140,20 @@ internal sealed class TargetCommands(BuildInput input)
     public IReadOnlyList<Command> Of(IEnumerable<string> targets) => [.. targets.Select(Of).OfType<Command>()];
 
     private Command? Of(string target) => typeof(TargetCommands).GetProperty(target)?.GetValue(this) as Command;
+
+    /// <summary>Creates a command. Each parameter of its constructor gets the value of the build's parameter with that name.</summary>
+    private T Create<T>() where T : Command
+    {
+        var constructor = typeof(T).GetConstructors().Single();
+        return (T)constructor.Invoke(Array.ConvertAll(constructor.GetParameters(), ValueOf));
+    }
+
+    private object? ValueOf(ParameterInfo option) => option.Name! switch
+    {
+        nameof(input.Root) => input.Root,
+        nameof(IDestroy.Confirm) or nameof(IDestroy.DeleteData) => Consent(option.Name!),
+        var name => option.ParameterType == typeof(bool) ? input.IsOn(name) : Text(name),
+    };
 
     /// <summary>Returns null for a parameter that was not given, or was given without a value.</summary>
     private string? Text(string parameter) => input.Items(parameter) is [] ? null : input.Text(parameter);
