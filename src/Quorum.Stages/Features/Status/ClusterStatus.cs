@@ -41,59 +41,50 @@ internal sealed record ClusterStatus(
     public IReadOnlyList<string> WithoutPrimary { get; init; } = [];
 
     /// <summary>What is wrong, why, and the next command; null when nothing is.</summary>
-    [JsonInclude]
-    internal DiagnosedProblem? Problem { get; init; }
+    public DiagnosedProblem? Problem { get; init; }
 
     /// <summary>The problems beside <see cref="Problem"/>, in the order in which to deal with them.</summary>
-    [JsonInclude]
-    internal IReadOnlyList<DiagnosedProblem> OtherProblems { get; init; } = [];
+    public IReadOnlyList<DiagnosedProblem> OtherProblems { get; init; } = [];
 
     /// <inheritdoc cref="Symptoms.AreLogsDenied"/>
     internal bool AreLogsDenied { get; init; }
 
     /// <summary>The commands that have begun to change the cluster and have not ended, with the newest first.</summary>
-    [JsonInclude]
-    internal IReadOnlyList<WorkRecord> UnderWay { get; init; } = [];
+    public IReadOnlyList<WorkRecord> UnderWay { get; init; } = [];
 
     /// <summary>How long the disks of each tier last. Only <c>Status</c> reads it, and not beside a problem.</summary>
-    [JsonInclude]
-    internal IReadOnlyList<TierCapacity> Room { get; init; } = [];
+    public IReadOnlyList<TierCapacity> Room { get; init; } = [];
 
     /// <summary>All that ends, with the first at the top. Only <c>Status</c> reads it.</summary>
-    [JsonInclude]
-    internal IReadOnlyList<ExpiringItem> Endings { get; init; } = [];
+    public IReadOnlyList<ExpiringItem> Endings { get; init; } = [];
 
     /// <summary>How much a restore from each repository would lose. It is empty when the cluster does not tell.</summary>
-    [JsonInclude]
-    internal IReadOnlyList<SnapshotAge> Snapshots { get; init; } = [];
+    public IReadOnlyList<SnapshotAge> Snapshots { get; init; } = [];
 
     /// <summary>The move whose last round has not run. Only <c>Status</c> reads it, and not in a red cluster.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal UnfinishedMove? Move { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UnfinishedMove? Move { get; init; }
 
     /// <summary>What restores have left behind in ILM. Only <c>Status</c> reads it, and not in a red cluster.</summary>
     internal IReadOnlyList<Problem> IlmProblems { get; init; } = [];
 
-    [JsonInclude]
-    internal IReadOnlyList<string> IlmWarnings => [.. IlmProblems.Select(problem => problem.What)];
+    public IReadOnlyList<string> IlmWarnings => [.. IlmProblems.Select(problem => problem.What)];
 
     /// <summary>The manual changes to the slots' services. Only <c>Status</c> reads them.</summary>
     internal IReadOnlyList<Problem> ServiceEdits { get; init; } = [];
 
-    [JsonInclude]
-    internal IReadOnlyList<string> ManualChanges => [.. ServiceEdits.Select(edit => edit.What)];
+    public IReadOnlyList<string> ManualChanges => [.. ServiceEdits.Select(edit => edit.What)];
 
     /// <summary>The slots on Spot instances. Only <c>Status</c> reads them.</summary>
-    [JsonInclude]
-    internal IReadOnlyList<string> OnSpot { get; init; } = [];
+    public IReadOnlyList<string> OnSpot { get; init; } = [];
 
     /// <summary>Which commit the cluster has. Only <c>Status</c> reads it.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Deployed { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Deployed { get; init; }
 
     /// <summary>Its version and health, or what is wrong with it; null when the cluster has none.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Kibana { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Kibana { get; init; }
 
     /// <summary>The shards could not be read, so their counts mean nothing.</summary>
     internal bool CopiesAreUnknown { get; init; }

@@ -60,51 +60,39 @@ internal sealed record DeploymentPlan(
 /// <param name="Tag">The image's tag, which is a hash of its content.</param>
 /// <param name="Graph">The resources.</param>
 /// <param name="Declared">A hash of each definition in <c>cluster/</c>.</param>
-internal sealed record KeptPlan(
-    string Tag,
-    JsonElement Graph,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Dictionary<string, string>? Declared = null)
+internal sealed record KeptPlan(string Tag, JsonElement Graph, Dictionary<string, string>? Declared = null)
 {
     /// <summary>The values in <c>cluster/</c>, without those that look like secrets.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, string>? Values { get; init; }
 
     /// <summary>The tag of Kibana's image. It is null without Kibana.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? KibanaTag { get; set; }
+    public string? KibanaTag { get; init; }
 
     /// <summary>The Quorum version that created the plan. Plans from older releases lack this property and the properties below.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Release { get; set; }
+    public string? Release { get; init; }
 
     /// <summary>The commit that was planned. It is null outside a repository.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Commit { get; set; }
+    public string? Commit { get; init; }
 
     /// <summary>The version of Elasticsearch.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Version { get; set; }
+    public string? Version { get; init; }
 
     /// <summary>The parameter <c>ClusterSecurity</c>.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Security { get; set; }
+    public string? Security { get; init; }
 
     /// <summary>The base image if it is not pinned and so cannot be deployed to AWS. Otherwise null.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Unpinned { get; set; }
+    public string? Unpinned { get; init; }
 
     /// <summary>A hash of each slot's task definition.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal Dictionary<string, string>? Revisions { get; set; }
+    public Dictionary<string, string>? Revisions { get; init; }
 
     /// <summary>The settings and hashes that the deployment history would record.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal Dictionary<string, string>? Manifest { get; set; }
+    public Dictionary<string, string>? Manifest { get; init; }
 
     /// <summary>A hash of each value that is masked in this plan, keyed by its JSON path. It is null if there is none.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal Dictionary<string, string>? Masked { get; set; }
+    public Dictionary<string, string>? Masked { get; init; }
 }
 
+[JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(KeptPlan))]
 internal sealed partial class PlanJson : JsonSerializerContext;
