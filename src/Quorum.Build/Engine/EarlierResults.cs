@@ -1,3 +1,4 @@
+using Quorum.Base.Clients.Git;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Local;
@@ -19,11 +20,12 @@ internal static class EarlierResults
         var artifacts = new ArtifactStore(Path.Combine(input.Root, QuorumSettings.ArtifactsFolderName), Redaction.Shared);
 
         var given = Path.Combine(input.Root, input.Text(nameof(IStage.Since)) ?? "");
-        var since = File.Exists(given) ? RealPathOf(given) : null;
+        var since = File.Exists(given) ? GitPaths.RealPath(given) : null;
         foreach (var name in plan.SelectMany(ResultsOf))
         {
             // Smoke.json and smoke.json are one file on Windows and on a Mac.
-            var isNeeded = since?.Equals(RealPathOf(Path.Combine(artifacts.Folder, name)), StringComparison.OrdinalIgnoreCase) == true;
+            var result = Path.Combine(artifacts.Folder, name);
+            var isNeeded = since?.Equals(GitPaths.RealPath(result), StringComparison.OrdinalIgnoreCase) == true;
             if (!isNeeded) artifacts.Remove(name);
         }
     }
@@ -69,15 +71,5 @@ internal static class EarlierResults
         if (command.RestartsNodes) yield return "roll.json";
         if (command.Effect == Effect.ChangesStack) yield return "pulumi.log";
         foreach (var name in command.ResultFiles) yield return name;
-    }
-
-    /// <summary>Follows the symbolic links anywhere in the path.</summary>
-    private static string RealPathOf(string path, int maxLinks = 8)
-    {
-        var file = new FileInfo(path);
-        if (file.DirectoryName is null || maxLinks == 0) return file.FullName;
-
-        var folder = RealPathOf(file.DirectoryName, maxLinks);
-        return file.LinkTarget is { } target ? RealPathOf(Path.Combine(folder, target), maxLinks - 1) : Path.Combine(folder, file.Name);
     }
 }

@@ -5,6 +5,7 @@ using Amazon.ECS.Model;
 using Amazon.Runtime;
 using Amazon.SecurityToken.Model;
 using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Docker;
 using Quorum.Base.Running;
 using Failed = Quorum.Base.Running.Failed;
 using ResourceAlreadyExistsException = Amazon.CloudWatchLogs.Model.ResourceAlreadyExistsException;
@@ -21,12 +22,6 @@ internal sealed class ExecutionRole(RoleClients role, string arn, HttpClient dow
     private const string SessionName = "quorum-verify";
 
     private const int SessionSeconds = 900;
-
-    private static readonly List<string> Manifests =
-    [
-        "application/vnd.oci.image.manifest.v1+json", "application/vnd.oci.image.index.v1+json",
-        "application/vnd.docker.distribution.manifest.v2+json", "application/vnd.docker.distribution.manifest.list.v2+json",
-    ];
 
     public string Arn => arn;
 
@@ -49,7 +44,7 @@ internal sealed class ExecutionRole(RoleClients role, string arn, HttpClient dow
         {
             RepositoryName = repository,
             ImageIds = [new ImageIdentifier { ImageDigest = digest }],
-            AcceptedMediaTypes = Manifests,
+            AcceptedMediaTypes = [.. MediaTypes.Manifests],
         };
         var answer = await role.Ecr.BatchGetImageAsync(request, cancellation);
         if (answer.Images is not [{ ImageManifest: { } text }, ..])

@@ -1,4 +1,3 @@
-using Amazon.ECR.Model;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Registry;
 using Quorum.Base.Cluster;
@@ -75,7 +74,8 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         StageContext context, ProvisionedCluster? cluster, PlannedImage plannedImage, CancellationToken cancellation)
     {
         var (tag, digest) = await plannedImage.FindInRegistryAsync(cancellation);
-        var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest)
+        var repository = await new EcrRepository(context.Aws.Ecr, context.Settings).FindAsync(cancellation);
+        var image = new PushedImage(repository?.RepositoryUri ?? context.Settings.RepositoryName, tag, digest ?? UnknownDigest)
         {
             HeapMiB = plannedImage.Source.HeapMiB,
         };
@@ -352,21 +352,5 @@ internal sealed record RollPreview(string Text, bool HasSteps, ProvisionedCluste
         var deleted = step.Slots.Select(DriftGuard.VolumeOf).Where(context.Settings.Consent.Allows).ToList();
         var volumes = deleted.Count > 0 ? $"delete {Words.List(deleted)}" : "keep the volumes";
         return $"{step.Text}; {volumes}";
-    }
-
-    private static async Task<string> RepositoryUriAsync(StageContext context, CancellationToken cancellation)
-    {
-        var name = context.Settings.RepositoryName;
-        try
-        {
-            var response = await context.Aws.Ecr.DescribeRepositoriesAsync(
-                new DescribeRepositoriesRequest { RepositoryNames = [name] },
-                cancellation);
-            return response.Repositories[0].RepositoryUri;
-        }
-        catch (RepositoryNotFoundException)
-        {
-            return name;
-        }
     }
 }
