@@ -49,7 +49,7 @@ internal static class DataChecks
     {
         if (health.Status == HealthStatus.Green) return Pass($"green, {health.ActiveShards} copies active");
         if (health.Status == HealthStatus.Yellow && OnlyNewShards(copies) is [_, ..] shards)
-            return Pass($"yellow only because the copies of new shards are still being created: {ShortList(shards)}");
+            return Pass($"yellow only because the copies of new shards are still being created: {Words.List(shards, MaxShardsShown)}");
 
         var missing = copies.Where(copy => !copy.Serves)
             .Select(copy =>
@@ -57,7 +57,7 @@ internal static class DataChecks
             .ToList();
         return Fail(
             $"{health.Status.ToString().ToLowerInvariant()}: {health.UnassignedShards} unassigned, {health.InitializingShards} "
-                + $"initializing{(missing.Count > 0 ? $": {ShortList(missing)}" : "")}");
+                + $"initializing{(missing.Count > 0 ? $": {Words.List(missing, MaxShardsShown)}" : "")}");
     }
 
     /// <summary>
@@ -87,15 +87,12 @@ internal static class DataChecks
                                let started = shard.Count(copy => copy.Serves)
                                select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
         return singleZoneShards.ToList() is { Count: > 0 } found
-            ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {ShortList(found)}")
+            ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Words.List(found, MaxShardsShown)}")
             : Pass($"{Words.Count(shards.Count, "shard")}, each in two zones or more"
                 + (mountedCount > 0 ? $"; {mountedCount} more mounted from snapshots" : "")
                 + (ilmBuildingCount > 0 ? $"; ILM is building {ilmBuildingCount} more from indices that have replicas" : "")
                 + (unreplicatedCount > 0 ? $"; {unreplicatedCount} more have no replica, which SkipRules allows" : ""));
     }
-
-    private static string ShortList(List<string> all) =>
-        string.Join(", ", all.Take(MaxShardsShown)) + (all.Count > MaxShardsShown ? $" and {all.Count - MaxShardsShown} more" : "");
 
     /// <summary>
     /// Counts the zones that have an active copy of a shard. A relocating copy counts toward its destination zone, as it does in

@@ -1,6 +1,7 @@
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Foundation;
+using static Quorum.Features.Status.DiagnosisText;
 
 namespace Quorum.Features.Status;
 
@@ -9,13 +10,11 @@ internal static class LostData
 {
     public const string UnfinishedRepairName = "restore-unfinished";
 
-    private const int MaxShown = 8;
-
     public static DiagnosedProblem? UnfinishedRepair(Symptoms symptoms)
     {
         if (symptoms.UnfinishedRepairs is []) return null;
 
-        var what = $"the restore of {Words.List(symptoms.UnfinishedRepairs, MaxShown)} is not finished";
+        var what = $"the restore of {FormatList(symptoms.UnfinishedRepairs)} is not finished";
         var why = "the restore command stopped early; until the restore is finished, documents may be missing and writes may be refused";
         var isPermanent = symptoms.Unassigned.Any(index => index.IsLost);
         return new(UnfinishedRepairName, what, why, RestoreAdvice(symptoms.UnfinishedRepairs), "red") { IsLasting = isPermanent };
@@ -32,9 +31,9 @@ internal static class LostData
             ? ""
             : $"; {lastStarted.Name} started last, so check first whether it came back with an empty volume";
         var staleCopies = lost.SelectMany(index => index.StaleCopies).ToList();
-        var copyText = staleCopies.Count == 0 ? "a copy" : $"a current copy ({Words.List(staleCopies, MaxShown)})";
+        var copyText = staleCopies.Count == 0 ? "a copy" : $"a current copy ({FormatList(staleCopies)})";
 
-        var what = $"{Words.List(lost.SelectMany(index => index.Shards), MaxShown)} lost";
+        var what = $"{FormatList(lost.SelectMany(index => index.Shards))} lost";
         var why = $"every slot is in the cluster, but none has {copyText}{emptyVolumeHint}";
         return new("shards-lost", what, why, NextStep(lost), "red") { IsLasting = true };
     }

@@ -3,6 +3,7 @@ using Quorum.Base.Running;
 using Quorum.Base.Stack;
 using Quorum.Foundation;
 using Quorum.Infra.Config;
+using static Quorum.Features.Status.DiagnosisText;
 
 namespace Quorum.Features.Status;
 
@@ -14,9 +15,7 @@ internal static class SlotPrerequisites
     public const string VolumeDamaged = "volume-damaged";
 
     private const string NoInstance = "no-instance", SlotLostPage = "slot-lost", ZoneLostPage = "zone-lost";
-    private const int MaxShown = 8, MaxTypesAdvised = 3;
-
-    private static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
+    private const int MaxTypesAdvised = 3;
 
     /// <summary>
     /// Finds a slot whose instance, volume or ECS agent needs manual repair. Slots whose node has left the cluster take priority.
@@ -182,6 +181,4 @@ internal static class SlotPrerequisites
 
     private static Advice NewVolumeAdvice(SlotSymptoms slot) =>
         Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name).With("--new-volume");
-
-    private static string Names(IEnumerable<SlotSymptoms> slots) => Words.List(slots.Select(slot => slot.Name), MaxShown);
 }

@@ -131,8 +131,7 @@ internal static class StatusView
         yield return FittingTable(status, screen);
         if (status.WithoutPrimary is { Count: > 0 } missing)
         {
-            var more = missing.Count > ShardsShown ? $" and {missing.Count - ShardsShown} more" : "";
-            var shards = string.Join(", ", missing.Take(ShardsShown)) + more;
+            var shards = Words.List(missing, ShardsShown);
             yield return console.Message($"shards without a primary: {shards}: see {Advice.Docs("red")}", Color.Red);
         }
         var alarms = status.Alarms.Take(AlarmsShown).ToList();
