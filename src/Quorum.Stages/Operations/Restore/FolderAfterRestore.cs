@@ -67,7 +67,7 @@ internal sealed class FolderAfterRestore(RestoreSession session)
         var baseline = new RestoreBaseline(session.Record?.RetentionBaseline, ClusterDeclarations.HashOf(Run.Context.Desired.Declared));
         var declarations = new ClusterDeclarations(Run.Context) { Restore = baseline };
         outcome = await declarations.ApplyAsync(session.Cluster, outcome, Run.Progress, Run.Cancellation);
-        return outcome.WithProblems(declarations.DescribeWithheld([]));
+        return outcome.WithProblems(declarations.Deployer.DescribeWithheld([]));
     }
 
     /// <summary>After any other failure, the restore stays unfinished, so that running it again applies the folder.</summary>

@@ -40,7 +40,7 @@ internal sealed class EarlyDeclarations(CommandRun run, ProvisionedCluster clust
         return CombineFailure(halt, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
     }
 
-    private IReadOnlyList<string> AppliedLoginMessages() => declarations.AppliedBeforeTheRoll is [_, ..] changes
+    private IReadOnlyList<string> AppliedLoginMessages() => declarations.Deployer.AppliedBeforeTheRoll is [_, ..] changes
         ? [$"These changes to logins were applied before the roll, and stay in effect: {string.Join("; ", changes)}."]
         : [];
 
@@ -49,7 +49,7 @@ internal sealed class EarlyDeclarations(CommandRun run, ProvisionedCluster clust
     {
         try
         {
-            await declarations.ApplyLoginsAsync(cluster, CheckRemovalsAsync, run.Progress, run.Cancellation);
+            await declarations.Deployer.ApplyLoginsAsync(cluster, CheckRemovalsAsync, run.Progress, run.Cancellation);
             return null;
         }
         catch (Exception failure) when (MayPass(failure))

@@ -166,7 +166,7 @@ internal sealed class ServiceRoll(CommandRun run, string stage, ProvisionedClust
         outcome = await _users.RequireAsync(outcome, run.Cancellation);
         await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
         outcome = await _guarded.Declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
-        return outcome.WithProblems(_guarded.Declarations.DescribeWithheld(_withheldPolicies));
+        return outcome.WithProblems(_guarded.Declarations.Deployer.DescribeWithheld(_withheldPolicies));
     }
 
     private async Task<StageRun<ProvisionedCluster>> RemoveLeavingSlotsAsync(StageOutcome outcome)

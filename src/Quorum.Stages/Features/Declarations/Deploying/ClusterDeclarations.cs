@@ -27,16 +27,14 @@ internal sealed class ClusterDeclarations(StageContext context)
     /// <summary>The values of each definition, with secrets masked. It is null if nothing is declared.</summary>
     public Dictionary<string, string>? Values => _declared.Count == 0 ? null : DeclarationsHistory.ValuesOf(_declared);
 
-    public IReadOnlyList<Change> AppliedBeforeTheRoll => Deployer.AppliedBeforeTheRoll;
-
     /// <inheritdoc cref="DeclarationsDeployer.Restore"/>
     public RestoreBaseline? Restore { get; init; }
+
+    public DeclarationsDeployer Deployer => field ??= new(context, _declared) { Restore = Restore };
 
     private DeclarationsPlanner Planner => new(context.Settings, _declared, Image);
 
     private Lazy<NodeImage> Image => new(() => context.ImageSource.NodeImage);
-
-    private DeclarationsDeployer Deployer => field ??= new(context, _declared) { Restore = Restore };
 
     /// <inheritdoc cref="ClusterFolder.Read"/>
     public static IReadOnlyList<Definition> Read(QuorumSettings settings, bool onlyForUsers = false)
@@ -138,12 +136,6 @@ internal sealed class ClusterDeclarations(StageContext context)
         return !deployed.HasDefinitions(HashOf(_declared));
     }
 
-    /// <inheritdoc cref="DeclarationsDeployer.ApplyLoginsAsync"/>
-    public Task ApplyLoginsAsync(
-        ProvisionedCluster cluster, Func<IReadOnlyList<Difference>, Task> beforeFirstChange, IProgress<StageProgress> progress,
-        CancellationToken cancellation) =>
-        Deployer.ApplyLoginsAsync(cluster, beforeFirstChange, progress, cancellation);
-
     /// <summary>
     /// Applies as much of <c>cluster/</c> as possible while the rolling restart is blocked. Changes that need the new image, for example
     /// for a plugin, are postponed. The caller must hold the cluster's lock.
@@ -179,9 +171,6 @@ internal sealed class ClusterDeclarations(StageContext context)
         return await StepFailedException.WrapFailureAsync(
             "the permissions of the API keys could not be checked or updated", reconcilingKeys);
     }
-
-    /// <inheritdoc cref="DeclarationsDeployer.DescribeWithheld"/>
-    public Problem? DescribeWithheld(IReadOnlyList<GoverningChange> snapshotPolicies) => Deployer.DescribeWithheld(snapshotPolicies);
 
     /// <summary>Returns a hash of all definitions. Checkouts with the same hash declare the same definitions.</summary>
     public static string HashOf(IEnumerable<Definition> declared) =>
