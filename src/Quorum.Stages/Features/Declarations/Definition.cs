@@ -52,6 +52,11 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
     /// <summary>The settings, mappings and aliases that an index gets from this definition, or null.</summary>
     public JsonNode? IndexBody => Id.Kind == Kind.Index ? Body : Body["template"];
 
+    public IEnumerable<string> IndexPatterns => JsonTree.Texts(Body["index_patterns"]);
+
+    /// <summary>The component templates that this index template is composed of, in order.</summary>
+    public IEnumerable<Id> Components => IdsIn(Kind.Component, "composed_of");
+
     /// <summary>The definitions that this one refers to by name, except those that it marks as optional.</summary>
     public IEnumerable<Id> References
     {
@@ -74,13 +79,12 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
         ? []
         : References.Where(id => id.Kind != Kind.Synonyms && id.Name != Account?.OwnRole?.Name);
 
-    public bool Matches(string index)
-    {
-        if (Id.Kind != Kind.Template) return false;
+    /// <summary>Returns the components that exist, and then this definition. A later part overrides an earlier one.</summary>
+    public List<Definition> PartsIn(IReadOnlyDictionary<Id, Definition> definitions) =>
+        [.. Components.Select(id => definitions.GetValueOrDefault(id)).OfType<Definition>(), this];
 
-        var patterns = JsonTree.Texts(Body["index_patterns"]);
-        return patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, index, ignoreCase: false));
-    }
+    public bool Matches(string index) =>
+        Id.Kind == Kind.Template && IndexPatterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, index, ignoreCase: false));
 
     public static Id? ReferenceInSetting(string indexSetting, string value)
     {
@@ -126,9 +130,8 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
             .SelectMany(leaf => JsonTree.Texts(leaf.Value).Select(value => ReferenceInSetting(leaf.Path, value)))
             .OfType<Id>();
 
-        var components = IdsIn(Kind.Component, "composed_of");
         var optional = IdsIn(Kind.Component, "ignore_missing_component_templates");
-        return usedBySettings.Concat(components.Except(optional));
+        return usedBySettings.Concat(Components.Except(optional));
     }
 
     private IEnumerable<Id> IdsIn(Kind kind, string field) =>

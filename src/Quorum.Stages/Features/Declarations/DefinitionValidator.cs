@@ -143,8 +143,8 @@ internal sealed class DefinitionValidator
         // the name: it stored logs.staging.json as "logs.staging" instead of "logs". ChangeSet asks the user to delete that copy.
         if (other.Id.Name == $"{template.Id.Name}.{template.Profile}") return false;
 
-        return Patterns(other).Any(otherPattern =>
-            Patterns(template).Any(ownPattern => Vocabulary.PatternsOverlap(ownPattern, otherPattern)));
+        return other.IndexPatterns.Any(otherPattern =>
+            template.IndexPatterns.Any(ownPattern => Vocabulary.PatternsOverlap(ownPattern, otherPattern)));
     }
 
     private void CheckRole(Definition role)
@@ -176,10 +176,7 @@ internal sealed class DefinitionValidator
 
     private void CheckReplicas(Definition template, Dictionary<Id, Definition> present)
     {
-        var components = JsonTree.Texts(template.Body["composed_of"])
-            .Select(name => present.GetValueOrDefault(new(Kind.Component, name)))
-            .OfType<Definition>();
-        var settings = components.Append(template).SelectMany(Settings).ToLookup(each => each.Name, each => each.Value);
+        var settings = template.PartsIn(present).SelectMany(Settings).ToLookup(each => each.Name, each => each.Value);
 
         var autoExpand = settings["index.auto_expand_replicas"].LastOrDefault();
         var fixedCount = settings["index.number_of_replicas"].LastOrDefault();
@@ -220,8 +217,6 @@ internal sealed class DefinitionValidator
 
     private static bool NeedsRedactLicence(JsonObject processor) =>
         processor["redact"] is JsonObject redact && $"{redact["skip_if_unlicensed"]}" != "true";
-
-    private static IEnumerable<string> Patterns(Definition template) => JsonTree.Texts(template.Body["index_patterns"]);
 
     private static IEnumerable<(string Name, string Value)> Settings(Definition definition) =>
         from leaf in JsonTree.Leaves(definition.IndexBody?["settings"])

@@ -40,7 +40,7 @@ internal static class ElasticManaged
 
     private static bool IsForSystemIndices(Definition stored) =>
         stored.Id.Kind == Kind.Template
-        && JsonTree.Texts(stored.Body["index_patterns"]).All(pattern => pattern.StartsWith('.'));
+        && stored.IndexPatterns.All(pattern => pattern.StartsWith('.'));
 
     /// <summary>
     /// Returns whether the definition is a placeholder that Kibana creates for users to fill in: a lifecycle policy without actions, or the

@@ -25,7 +25,5 @@ internal static class ExistingIndices
     /// <summary>Quorum applies a template's lifecycle and stream options to its existing streams.</summary>
     private static bool IsOfStreams(string path) => path.Split('.', ':') is ["template", "lifecycle" or "data_stream_options", ..];
 
-    private static bool IsOrUses(Definition template, Id id) =>
-        template.Id == id
-        || (id.Kind == Kind.Component && JsonTree.Texts(template.Body["composed_of"]).Contains(id.Name));
+    private static bool IsOrUses(Definition template, Id id) => template.Id == id || template.Components.Contains(id);
 }

@@ -31,7 +31,7 @@ internal static class Steps
         var components = steps.Select(step => step[0].Id).Where(id => id.Kind == Kind.Component).ToList();
         var templates = set.Before.Values
             .Where(stored => stored.Id.Kind == Kind.Template)
-            .Where(stored => TemplateComposition.ComponentsOf(stored).Any(components.Contains))
+            .Where(stored => stored.Components.Any(components.Contains))
             .Select(stored => (Stored: stored, Wanted: set.After.GetValueOrDefault(stored.Id)))
             .Where(template => template.Wanted is { Location.Length: > 0 })
             .ToList();

@@ -50,11 +50,7 @@ internal sealed class NewIndex
     /// <param name="template">An index template or a component template. Any other definition gives an index with default settings.</param>
     public static NewIndex Of(Definition template, IReadOnlyDictionary<Id, Definition> definitions)
     {
-        var components = JsonTree.Texts(template.Body["composed_of"])
-            .Select(name => definitions.GetValueOrDefault(new(Kind.Component, name)))
-            .OfType<Definition>();
-
-        List<Definition> parts = [.. components, template];
+        var parts = template.PartsIn(definitions);
         return new(parts, parts.SelectMany(SettingsOf));
     }
 

@@ -16,7 +16,7 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
     /// <remarks>A pattern is matched as if it were an index's name, so only another wildcard can cover its wildcard.</remarks>
     public static IEnumerable<Incompatibility> FindHidden(IEnumerable<Definition> templates, IReadOnlyCollection<Definition> others) =>
         from template in templates
-        from pattern in JsonTree.Texts(template.Body["index_patterns"])
+        from pattern in template.IndexPatterns
         from other in others
         where other.Matches(pattern) && other.Priority > template.Priority
         select new Incompatibility(
@@ -48,8 +48,8 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
 
     private Incompatibility? Check(Definition template, Definition builtIn)
     {
-        var builtInPattern = JsonTree.Texts(builtIn.Body["index_patterns"]).First();
-        var overlapping = JsonTree.Texts(template.Body["index_patterns"])
+        var builtInPattern = builtIn.IndexPatterns.First();
+        var overlapping = template.IndexPatterns
             .Where(pattern => Vocabulary.PatternsOverlap(pattern, builtInPattern))
             .ToList();
         var remedy = $"set a priority above {builtIn.Priority}, such as 500";

@@ -30,8 +30,7 @@ internal sealed class Lifecycles(IReadOnlyDictionary<Id, Definition> definitions
     public Definition? TemplateFor(string name) => _templates.Find(template => template.Matches(name));
 
     /// <summary>Returns a template's components and the template itself. Each overrides those before it.</summary>
-    public List<Definition> PartsOf(Definition? template) =>
-        template is null ? [] : [.. TemplateComposition.ComponentsOf(template).Select(Find).OfType<Definition>(), template];
+    public List<Definition> PartsOf(Definition? template) => template?.PartsIn(definitions) ?? [];
 
     /// <summary>Returns the settings <c>index.lifecycle.*</c> that a template gives to a new index.</summary>
     public Dictionary<string, string> SettingsOf(Definition? template) => PartsOf(template)

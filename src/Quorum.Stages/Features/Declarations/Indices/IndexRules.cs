@@ -19,7 +19,7 @@ internal sealed class IndexRules(IReadOnlyDictionary<Id, Definition> definitions
         let index = NewIndex.Of(template, definitions)
         let alias = index[IlmSettings.RolloverAlias]?.Value
         where alias is not null && template.Location != "" && !index.IsInDataStream
-        let pattern = JsonTree.Texts(template.Body["index_patterns"]).First()
+        let pattern = template.IndexPatterns.First()
         select (alias, template.Matches($"{alias}-000001") ? $"{alias}-000001" : $"{pattern.Replace("*", "").TrimEnd('-')}-000001");
 
     /// <summary>Checks the files alone, for the name of each first index.</summary>

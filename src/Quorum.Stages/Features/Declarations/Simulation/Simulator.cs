@@ -30,7 +30,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
         {
             // Report a mistake in a component once, not again for each template that uses the component.
             var isTemplate = definition.Id.Kind == Kind.Template;
-            if (isTemplate && TemplateComposition.ComponentsOf(definition).Any(refused.Contains)) continue;
+            if (isTemplate && definition.Components.Any(refused.Contains)) continue;
 
             var reason = await FindRefusalAsync(definition, changed.Keys, finalDefinitions, cancellation);
             if (reason is null) continue;
@@ -49,7 +49,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
     {
         var affected = all
             .Where(each => each.Id.Kind == Kind.Template && !changed.ContainsKey(each.Id))
-            .Where(template => TemplateComposition.ComponentsOf(template).Any(changed.ContainsKey))
+            .Where(template => template.Components.Any(changed.ContainsKey))
             .ToLookup(template => template.Location.Length > 0);
         return affected[true].Concat(affected[false].OrderBy(each => each.IsBuiltIn).Take(MaxUndeclaredTemplates));
     }
@@ -59,7 +59,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
         if (changed.ContainsKey(definition.Id))
             return new(definition.Id, reason, $"{definition.Location}: Elasticsearch refuses {definition.Id}: {reason}");
 
-        var component = changed[TemplateComposition.ComponentsOf(definition).First(changed.ContainsKey)];
+        var component = changed[definition.Components.First(changed.ContainsKey)];
         var message = $"{component.Location}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
             + $"→ change {definition.Id} in cluster/ too; if you are removing {definition.Id}, do that first, in a separate deployment";
         return new(component.Id, reason, message);

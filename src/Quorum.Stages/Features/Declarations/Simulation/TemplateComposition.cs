@@ -8,9 +8,6 @@ namespace Quorum.Features.Declarations.Simulation;
 /// </summary>
 internal static class TemplateComposition
 {
-    public static IEnumerable<Id> ComponentsOf(Definition template) =>
-        JsonTree.Texts(template.Body["composed_of"]).Select(name => new Id(Kind.Component, name));
-
     /// <summary>
     /// Returns a copy of an index template's body with the changed component templates merged in, because the cluster does not have
     /// the changes yet. Components that follow a changed component in <c>composed_of</c> are also merged, to preserve their precedence.
@@ -20,8 +17,8 @@ internal static class TemplateComposition
         Definition template, ICollection<Id> changed, IReadOnlyDictionary<Id, Definition> finalDefinitions)
     {
         var body = template.Body.DeepClone().AsObject();
-        var kept = ComponentsOf(template).TakeWhile(id => !changed.Contains(id)).ToList();
-        var inlined = ComponentsOf(template).Skip(kept.Count).Select(id => finalDefinitions.GetValueOrDefault(id)).ToList();
+        var kept = template.Components.TakeWhile(id => !changed.Contains(id)).ToList();
+        var inlined = template.Components.Skip(kept.Count).Select(id => finalDefinitions.GetValueOrDefault(id)).ToList();
         if (inlined.Count == 0) return body;
 
         var merged = new JsonObject();
