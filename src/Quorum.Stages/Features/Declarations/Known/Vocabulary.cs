@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using Quorum.Base.Input.Settings;
+using Quorum.Features.Images.Config;
 
 namespace Quorum.Features.Declarations.Known;
 
@@ -13,17 +14,19 @@ internal sealed class Vocabulary(params string[] lists)
     private const int MaxTypingMistakes = 2;
 
     /// <summary>The core index settings. Most settings of x-pack and the bundled modules are not included.</summary>
-    public static readonly Vocabulary CoreIndexSettings = new(Load("index"));
+    public static readonly Vocabulary CoreIndexSettings = new(KnownSettings.Load("index"));
 
     public static readonly Vocabulary IndexSettings = new(
-        Load("index"),
+    [
+        .. KnownSettings.Load("index"),
         "index.lifecycle.name index.lifecycle.rollover_alias index.lifecycle.indexing_complete index.lifecycle.skip",
         "index.frozen index.lifecycle.step.wait_time_threshold index.look_ahead_time index.look_back_time",
         "index.logsdb.* index.xpack.* index.percolator.map_unmapped_fields_as_text index.store.snapshot.*",
-        "index.mapping.semantic_text.* index.verified_read_only");
+        "index.mapping.semantic_text.* index.verified_read_only",
+    ]);
 
     /// <summary>The dynamic cluster and index settings, excluding the settings of x-pack and the modules.</summary>
-    public static readonly Vocabulary DynamicSettings = new(Load("dynamic"));
+    public static readonly Vocabulary DynamicSettings = new(KnownSettings.Load("dynamic"));
 
     private readonly string[] _names = [.. lists.SelectMany(list => list.Split(' '))];
 
@@ -71,13 +74,4 @@ internal sealed class Vocabulary(params string[] lists)
 
     private static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
-
-    private static string Load(string list)
-    {
-        var resource = typeof(Vocabulary).Assembly.GetManifestResourceStream($"Quorum.Settings.{list}")!;
-        using var reader = new StreamReader(resource);
-
-        var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
-        return string.Join(' ', lines.Where(line => line.Length > 0 && !line.StartsWith('#')));
-    }
 }

@@ -103,7 +103,7 @@ internal sealed class KnownSettings
     private static bool Matches(string[] patterns, string name) =>
         Array.Exists(patterns, pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
 
-    private static string[] Load(string list)
+    public static string[] Load(string list)
     {
         using var reader = new StreamReader(typeof(KnownSettings).Assembly.GetManifestResourceStream(ResourcePrefix + list)!);
         var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
