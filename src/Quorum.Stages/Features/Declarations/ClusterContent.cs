@@ -171,7 +171,7 @@ internal sealed partial class ClusterContent
         where name is { Success: true, Index: 0 }
         orderby name.Groups["generation"].Value
         group index by name.Groups["stream"].Value into stream
-        where stream.Last()[Lifecycle.NameSetting] == policy
+        where stream.Last()[IlmSettings.PolicySetting] == policy
         select stream.Key;
 
     private static bool MayDeleteAStream(Definition each) => each.Id.Kind == Kind.Ilm && new Lifecycle(each).DeletesWithoutRollover;

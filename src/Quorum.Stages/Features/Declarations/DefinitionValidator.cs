@@ -103,18 +103,15 @@ internal sealed class DefinitionValidator
 
     private void CheckWatermarks(IReadOnlyList<Definition> declared, Dictionary<Id, Definition> present)
     {
-        var changed = declared.FirstOrDefault(each => IsWatermark(each) && !_content.IsAppliedUnchanged(each));
+        var changed = declared.FirstOrDefault(each => WatermarkOrder.IsWatermark(each) && !_content.IsAppliedUnchanged(each));
         if (changed is null) return;
 
         // Compare only the watermarks that will still be set after the deployment. A watermark that was added through
         // cluster/settings.json, and is no longer in that file, will be reset to its default.
-        var remainingWatermarks = present.Values.Where(IsWatermark).Where(each =>
+        var remainingWatermarks = present.Values.Where(WatermarkOrder.IsWatermark).Where(each =>
             declared.Contains(each) || _content.AppliedRecords.GetValueOrDefault(each.Id) is not { IsCreatedByQuorum: true });
         var problem = new WatermarkOrder(remainingWatermarks.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
         if (problem is not null) Add(ClusterProblems, changed, problem.What, problem.Remedy);
-
-        static bool IsWatermark(Definition each) =>
-            each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(WatermarkOrder.Prefix, StringComparison.Ordinal);
     }
 
     private void CheckLicence(Definition definition)

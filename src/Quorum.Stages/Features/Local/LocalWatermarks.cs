@@ -1,7 +1,7 @@
 using Quorum.Base.Input.Settings;
-using Quorum.Features.Declarations;
+using Quorum.Features.Declarations.Checks;
+using Quorum.Features.Declarations.Deploying;
 using Quorum.Foundation;
-using Quorum.Rollout;
 
 namespace Quorum.Features.Local;
 
@@ -15,8 +15,6 @@ internal static class LocalWatermarks
     /// <summary>The name of the marker file that allows the embedded AWS to set absolute disk watermarks.</summary>
     private const string MarkerFile = "absolute-watermarks";
 
-    private const string WatermarkPrefix = "cluster.routing.allocation.disk.watermark.";
-
     public static void UpdateMarkerFile(QuorumSettings settings)
     {
         var markerPath = Path.Combine(settings.LocalFolder, MarkerFile);
@@ -28,10 +26,7 @@ internal static class LocalWatermarks
     {
         try
         {
-            var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-            var declared = ClusterFolder.Read(settings.Root, version, ProfileNames.Of(settings));
-            return declared.Any(each =>
-                each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(WatermarkPrefix, StringComparison.Ordinal));
+            return ClusterDeclarations.Read(settings).Any(WatermarkOrder.IsWatermark);
         }
         catch (StageException)
         {

@@ -7,7 +7,7 @@ namespace Quorum.Features.Declarations.Checks;
 /// <param name="settings">The persistent settings that the cluster will have.</param>
 internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> settings)
 {
-    public const string Prefix = "cluster.routing.allocation.disk.watermark.";
+    private const string Prefix = "cluster.routing.allocation.disk.watermark.";
 
     private const string HeadroomSuffix = ".max_headroom";
 
@@ -33,6 +33,9 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
             return hasHeadroom ? new("max_headroom cannot be combined with watermarks that are sizes", "delete max_headroom") : null;
         }
     }
+
+    public static bool IsWatermark(Definition definition) =>
+        definition.Id.Kind == Kind.Setting && definition.Id.Name.StartsWith(Prefix, StringComparison.Ordinal);
 
     private static string FormatValues(List<string> values) =>
         string.Join(", ", Watermarks.Zip(values, (mark, value) => $"{mark.Name} {value}"));

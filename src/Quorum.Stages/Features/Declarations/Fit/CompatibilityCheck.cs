@@ -136,7 +136,7 @@ internal sealed class CompatibilityCheck
         foreach (var stream in _content.StreamsWrittenUnder(policy.Id.Name)) yield return lifecycle.CheckStream(stream);
 
         // Skip a template if its shards cannot be allocated even before the first lifecycle phase. CheckPlacement reports that problem.
-        var managedIndices = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
+        var managedIndices = indices.Where(index => index[IlmSettings.PolicySetting]?.Value == policy.Id.Name)
             .DefaultIfEmpty(NewIndex.Of(policy, _definitionsById))
             .Where(index => _placement.Check(index) is null);
         foreach (var index in managedIndices) yield return lifecycle.CheckPhases(index, _placement);
@@ -206,7 +206,7 @@ internal sealed class CompatibilityCheck
 
     private Incompatibility? CheckRollover(NewIndex index)
     {
-        var setting = index[Lifecycle.NameSetting];
+        var setting = index[IlmSettings.PolicySetting];
         var policy = setting is null ? null : _definitionsById.GetValueOrDefault(new(Kind.Ilm, setting.Value));
         if (policy is null) return null;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 
@@ -7,9 +8,6 @@ namespace Quorum.Features.Declarations.Fit;
 /// <summary>Checks that an index can pass through every phase of its lifecycle policy, and that no data stream is lost.</summary>
 internal sealed class Lifecycle(Definition policy)
 {
-    public const string NameSetting = "index.lifecycle.name";
-
-    private const string AliasSetting = "index.lifecycle.rollover_alias";
     private const string AddRollover = "add \"rollover\": { \"max_age\": \"1d\" } to the actions of the policy's hot phase";
 
     /// <summary>The phases in their order, each with the tiers to which it moves an index.</summary>
@@ -86,14 +84,14 @@ internal sealed class Lifecycle(Definition policy)
             return new(index.Template, WholeStreamIsDeleted("each whole data stream of this template"), $"{AddRollover}", IsRefused: true);
         if (index.IsInDataStream || !RollsOver) return null;
 
-        var alias = index[AliasSetting];
+        var alias = index[IlmSettings.RolloverAlias];
         if (alias is null)
         {
             return new(
                 index.Template,
-                $"{policy.Id} has a rollover action, but this template defines neither a data stream nor {AliasSetting}; "
+                $"{policy.Id} has a rollover action, but this template defines neither a data stream nor {IlmSettings.RolloverAlias}; "
                     + "the policy would stop with an error, and delete nothing",
-                $"add \"data_stream\": {{}} or {AliasSetting} to the template, or delete the rollover from the policy");
+                $"add \"data_stream\": {{}} or {IlmSettings.RolloverAlias} to the template, or delete the rollover from the policy");
         }
 
         var source = index.Parts.FirstOrDefault(part => SetsAlias(part, alias.Value));
