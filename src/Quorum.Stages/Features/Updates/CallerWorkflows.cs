@@ -333,7 +333,7 @@ internal sealed partial class CallerWorkflows
         return yaml.Documents.FirstOrDefault()?.RootNode;
     }
 
-    private static YamlNode? Child(YamlNode? node, string key) =>
+    public static YamlNode? Child(YamlNode? node, string key) =>
         node is YamlMappingNode map && map.Children.TryGetValue(key, out var child) ? child : null;
 
     [GeneratedRegex(@"(?<repository>[\w.-]+/[\w.-]+)/\.github/workflows/"

@@ -1,5 +1,6 @@
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
+using static Quorum.Features.Updates.CallerWorkflows;
 
 namespace Quorum.Features.Updates;
 
@@ -24,17 +25,17 @@ internal static class ProductionGate
     /// </summary>
     public static bool IsMissing(string name, YamlMappingNode job)
     {
-        var inputs = ValueOf(job, "with") as YamlMappingNode ?? [];
-        string[] names = [name, $"{ValueOf(inputs, "environment")}", $"{ValueOf(inputs, "profile")}"];
+        var inputs = Child(job, "with");
+        string[] names = [name, $"{Child(inputs, "environment")}", $"{Child(inputs, "profile")}"];
         var isProduction = names.SelectMany(each => each.Split('-', '_')).Any(IsWordForProduction);
-        return isProduction && !$"{ValueOf(job, "if")}".Contains(Variable, StringComparison.Ordinal);
+        return isProduction && !$"{Child(job, "if")}".Contains(Variable, StringComparison.Ordinal);
     }
 
     /// <summary>
     /// Returns true if Quorum can insert an <c>if:</c> line into this GitHub Actions job. The job must be in YAML block style, and must not
     /// have an <c>if:</c> yet.
     /// </summary>
-    public static bool CanAddTo(YamlMappingNode job) => ValueOf(job, "if") is null && job.Style != MappingStyle.Flow;
+    public static bool CanAddTo(YamlMappingNode job) => Child(job, "if") is null && job.Style != MappingStyle.Flow;
 
     public static string AddTo(string text, YamlMappingNode job)
     {
@@ -49,7 +50,4 @@ internal static class ProductionGate
             + $"If you want to use that variable, add this condition to the job: if: {Condition}";
 
     private static bool IsWordForProduction(string word) => word.ToLowerInvariant() is "prod" or "production" or "prd";
-
-    private static YamlNode? ValueOf(YamlMappingNode map, string key) =>
-        map.Children.TryGetValue(key, out var value) ? value : null;
 }
