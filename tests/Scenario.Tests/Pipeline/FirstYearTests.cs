@@ -49,8 +49,8 @@ public sealed class FirstYearTests : LabScenario
         await old.RunAsync(_page.Take("./build.sh PinBaseImage"));
         _page.Take("./build.sh Plan --profile prod");
         var plan = await old.PlanAsync();
-        Assert.Contains("8.17.2", plan.Roll);
-        Assert.Contains("left alone: user shop", plan.Declared);
+        Assert.Contains("8.17.2", plan.Facts.Roll);
+        Assert.Contains("left alone: user shop", plan.Facts.DeclaredText);
         await old.MustAsync(_page.Take(Deploy));
         var provisioned = old.LastReport().Stages.Single(stage => stage.Stage == "ProvisionInfra");
         Assert.Equal((StageResult.Changed, "completed"), (provisioned.Result, old.LastRoll.Report!.Outcome));

@@ -64,8 +64,8 @@ public sealed class RunbookTests : LabScenario
         await Lab.InjectFaultAsync("es-c1", "cut");
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
         var plan = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default));
-        Assert.Contains("blocked now by", plan.Roll, StringComparison.Ordinal);
-        Assert.Contains("es-c1", plan.Roll, StringComparison.Ordinal);
+        Assert.Contains("blocked now by", plan.Facts.Roll, StringComparison.Ordinal);
+        Assert.Contains("es-c1", plan.Facts.Roll, StringComparison.Ordinal);
 
         // The log-stream check runs before the roll, whether or not the cluster responds.
         var stopped = await Lab.Copy.RunWithAsync(null, deploy, ("log-stream: ", ProcessRun.InterruptAsync));
@@ -102,7 +102,7 @@ public sealed class RunbookTests : LabScenario
         Assert.Equal(2, status.Zones.SelectMany(zone => zone.Slots).Count(slot => slot.InCluster));
         var plan = await Lab.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), ssm);
-        Assert.Contains($"es-{lostZone[^1]}1", plan.Roll, StringComparison.Ordinal);
+        Assert.Contains($"es-{lostZone[^1]}1", plan.Facts.Roll, StringComparison.Ordinal);
         Assert.Contains("quorum:slot", (await Lab.LastSsmTargetAsync()).Tags.Select(tag => tag.Key));
 
         await Lab.SetZonesAvailableAsync(true, "abc".Replace($"{lostZone[^1]}", ""));

@@ -79,15 +79,17 @@ public sealed class UserMistakeTests : LabScenario
         File.WriteAllText(Lab.ConfigPath, originalConfig);
 
         Assert.Multiple(
-            () => Assert.DoesNotContain("\n  - ", fewer.Infra),
+            () => Assert.DoesNotContain("\n  - ", fewer.Facts.ResourcesText),
             // The data volumes are kept, and the root volumes are deleted.
-            () => Assert.Matches("\n- 210 USD a month: 3 × m6i.large\n(?s).*- 7.20 USD a month: 90 GiB of gp3 volumes\n", fewer.Infra),
-            () => Assert.Contains("takes about 10 s: 3 restarts of data nodes", fewer.Roll),
-            () => Assert.DoesNotMatch("(canary|restart) .*es-.2|blocked", fewer.Roll),
-            () => Assert.Matches(@"1\. drain es-a2, es-b2, es-c2: \d shard copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Roll),
+            () => Assert.Matches(
+                "\n- 210 USD a month: 3 × m6i.large\n(?s).*- 7.20 USD a month: 90 GiB of gp3 volumes\n", fewer.Facts.ResourcesText),
+            () => Assert.Contains("takes about 10 s: 3 restarts of data nodes", fewer.Facts.Roll),
+            () => Assert.DoesNotMatch("(canary|restart) .*es-.2|blocked", fewer.Facts.Roll),
+            () => Assert.Matches(
+                @"1\. drain es-a2, es-b2, es-c2: \d shard copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Facts.Roll),
             () => Assert.Null(fewer.Refusal),
             () => Assert.Contains("A volume cannot shrink", smallerVolumes.Refusal?.Message),
-            () => Assert.Contains("1. start es-a3, es-b3, es-c3", smallerVolumes.Roll));
+            () => Assert.Contains("1. start es-a3, es-b3, es-c3", smallerVolumes.Facts.Roll));
     }
 
     private async Task CheckTooFewSlotsAreRefusedAsync()

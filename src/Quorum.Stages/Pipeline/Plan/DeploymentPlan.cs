@@ -1,21 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Quorum.Base.Stack.Costs;
 using Quorum.Foundation;
 
 namespace Quorum.Pipeline.Plan;
 
 /// <summary>The result of the Plan command: what Deploy would do.</summary>
-/// <param name="Roll">The roll's steps with their reasons, or an explanation of why they are not known yet.</param>
-/// <param name="Mermaid">A diagram of the topology, which is also written to <c>artifacts/topology.mmd</c>.</param>
+/// <param name="Facts">What the comparison found. The other properties are the conclusions drawn from it.</param>
 /// <param name="Kept">The content of <c>artifacts/plan.json</c>. A later <c>Plan --since</c> reads that file to show what a pull request
 /// changes.</param>
-internal sealed record DeploymentPlan(
-    string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept)
+internal sealed record DeploymentPlan(PlanFacts Facts, string Image, KeptPlan Kept)
 {
-    /// <summary>The refusals and the warnings of the guards.</summary>
-    public IReadOnlyList<Problem> Problems { get; init; } = [];
-
     /// <summary>Why Deploy would refuse this plan, or null if it would not.</summary>
     public StageException? Refusal { get; init; }
 
@@ -27,14 +21,6 @@ internal sealed record DeploymentPlan(
     /// <summary>The team's own targets that Deploy would run. Quorum cannot know what they change.</summary>
     public IReadOnlyList<string> OwnTargets { get; init; } = [];
 
-    public MonthlyCost? Cost { get; init; }
-
-    /// <summary>The changes from the folder <c>cluster/</c>. Empty if there is no such folder.</summary>
-    public string Declared { get; init; } = "";
-
-    /// <summary>How Kibana would change, or null if it would not.</summary>
-    internal string? Kibana { get; init; }
-
     /// <summary>A short list of everything that Deploy would do. It is empty only if Deploy would change nothing.</summary>
     internal IReadOnlyList<PlanEffect> Effects { get; init; } = [];
 
@@ -45,12 +31,6 @@ internal sealed record DeploymentPlan(
 
     /// <summary>Warnings and advice that are printed even when the plan's details are hidden.</summary>
     internal IReadOnlyList<string> Notes { get; init; } = [];
-
-    /// <summary>A sentence on what the checkout was compared with.</summary>
-    internal string? ComparisonNote { get; init; }
-
-    /// <summary>The settings, files and definitions that change, worded as the History command shows them.</summary>
-    internal IReadOnlyList<string> Differences { get; init; } = [];
 
     /// <summary>The body of the short plan. It is null for a first deployment, whose plan is always complete.</summary>
     internal PlanOutline? Outline { get; init; }

@@ -36,22 +36,15 @@ internal sealed class DeploymentPlanner(StageContext context)
         var refusal = Problem.ToException(problems);
         var warnings = problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
         var unusedOverrideWarnings = facts.Slots is not null && refusal is null ? Settings.Consent.UnusedWarnings : [];
-        return new(
-            _checkout.WithWarnings(facts.ImageText), facts.ResourcesText, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, savedPlan)
+        return new(facts, _checkout.WithWarnings(facts.ImageText), savedPlan)
         {
             Effects = effects,
             Losses = [.. PlannedLoss.Of(facts, effects)],
-            Declared = facts.DeclaredText,
-            Kibana = facts.Kibana,
-            Problems = problems,
             Refusal = refusal,
             RestartedSlots = facts.AreRestartsKnown ? [.. facts.Restarts.Select(note => note.Slot).Distinct().Order()] : null,
-            Cost = facts.Infra.Cost,
             AdministratorSteps = _checkout.AdministratorWarning(facts.Stack?.Steps ?? []),
             Warnings = [.. revertWarnings, .. warnings, .. profileWarnings, .. unusedOverrideWarnings],
             Notes = [.. _checkout.ImageWarnings, .. facts.Infra.PolicyWarnings, .. facts.Notes],
-            ComparisonNote = facts.ComparisonNote,
-            Differences = facts.Differences,
             Outline = facts.Slots is [_, ..] ? new(facts) : null,
         };
     }

@@ -37,7 +37,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         run.Output.Say(isBrief ? text.ShortForm() : text.ForTerminal());
 
         run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
-        var diagramFile = run.Context.Reports.WriteText("topology.mmd", plan.Mermaid);
+        var diagramFile = run.Context.Reports.WriteText("topology.mmd", plan.Facts.Infra.Mermaid);
 
         // Repeat the headline, because a long plan has scrolled it off the screen.
         if (!isBrief) run.Output.Say($"A Mermaid diagram of the cluster is in {Path.GetRelativePath(Root, diagramFile)}\n{text.Headline}");

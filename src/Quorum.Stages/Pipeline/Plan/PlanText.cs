@@ -13,7 +13,8 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     public DeploymentPlan Plan => plan;
 
     /// <summary>Everything that the plan says besides its changes and its refusals.</summary>
-    public IEnumerable<string> AllWarnings => Warnings.Concat(plan.Notes).Append(plan.ComparisonNote ?? "").Where(line => line.Length > 0);
+    public IEnumerable<string> AllWarnings =>
+        Warnings.Concat(plan.Notes).Append(plan.Facts.ComparisonNote ?? "").Where(line => line.Length > 0);
 
     public string Headline => $"{subject}: Deploy would {Verdict}{OwnTargetsClause}";
 
@@ -48,12 +49,12 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     {
         get
         {
-            if (plan.Differences.Count > 0) yield return ("Changes", string.Join('\n', plan.Differences));
+            if (plan.Facts.Differences.Count > 0) yield return ("Changes", string.Join('\n', plan.Facts.Differences));
             yield return ("Image", plan.Image);
-            yield return ("Infrastructure", plan.Infra);
-            yield return ("Roll", plan.Roll);
-            if (plan.Declared.Length > 0) yield return ("cluster/", plan.Declared);
-            if (plan.Kibana is not null) yield return ("Kibana", plan.Kibana);
+            yield return ("Infrastructure", plan.Facts.ResourcesText);
+            yield return ("Roll", plan.Facts.Roll);
+            if (plan.Facts.DeclaredText.Length > 0) yield return ("cluster/", plan.Facts.DeclaredText);
+            if (plan.Facts.Kibana is not null) yield return ("Kibana", plan.Facts.Kibana);
         }
     }
 
@@ -64,7 +65,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
             yield return Headline;
             foreach (var line in DetailLines) yield return $"  {line}";
             foreach (var warning in Warnings) yield return $"warning: {warning}";
-            if (plan.ComparisonNote is not null) yield return plan.ComparisonNote;
+            if (plan.Facts.ComparisonNote is not null) yield return plan.Facts.ComparisonNote;
         }
     }
 
@@ -75,7 +76,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         get
         {
             // The headline, the note on the comparison and the closing line need room too.
-            var room = ShortFormLines - DetailLines.Count() - (plan.ComparisonNote is null ? 2 : 3);
+            var room = ShortFormLines - DetailLines.Count() - (plan.Facts.ComparisonNote is null ? 2 : 3);
             return plan is { Effects: [_, ..], Outline: { } outline } ? outline.Lines(room, WarningsAndNotes) : [];
         }
     }
@@ -101,7 +102,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         var text = new StringBuilder($"## {mark}{Markdown.Inline(Headline)}\n\n");
         foreach (var warning in Warnings) text.Append($"> [!WARNING]\n> {Markdown.Inline(warning)}\n\n");
         foreach (var line in DetailLines) text.Append($"- {Markdown.Inline(line)}\n");
-        if (plan.ComparisonNote is not null) text.Append($"\n{Markdown.Inline(plan.ComparisonNote)}\n");
+        if (plan.Facts.ComparisonNote is not null) text.Append($"\n{Markdown.Inline(plan.Facts.ComparisonNote)}\n");
 
         var shortForm = WarningsAndNotes.Except(OpeningLines).Concat(OutlineLines).ToList();
         if (plan.Outline is not null && shortForm.Count > 0) text.Append($"\n{Markdown.Block(string.Join('\n', shortForm))}\n");
@@ -110,6 +111,6 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         var isOpen = plan is { Refusal: null, Outline: null };
         text.Append($"\n<details{(isOpen ? " open" : "")}><summary>The complete plan</summary>\n\n");
         foreach (var (title, section) in Sections) text.Append($"### {title}\n\n{Markdown.Block(section)}\n");
-        return text.Append($"{Markdown.Block(plan.Mermaid, "mermaid")}\n</details>\n\n").ToString();
+        return text.Append($"{Markdown.Block(plan.Facts.Infra.Mermaid, "mermaid")}\n</details>\n\n").ToString();
     }
 }

@@ -178,10 +178,10 @@ public sealed class ClusterFolderTests : LabScenario
         Write("cluster/users.yml", _page.Files["cluster/users.yml"] + "bob: {roles: [watcher], initial_password: 'ssm:secrets/bob'}");
         Assert.Contains(
             "update role watcher: it was changed in the cluster, and is reset to match its file\n    cluster: all → monitor\n",
-            (await PlanAsync()).Declared);
+            (await PlanAsync()).Facts.DeclaredText);
         var offlinePlan = await Lab.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
-        Assert.Equal(("create role intern\ncreate user bob\n", true), (offlinePlan.Declared, offlinePlan.Changes));
+        Assert.Equal(("create role intern\ncreate user bob\n", true), (offlinePlan.Facts.DeclaredText, offlinePlan.Effects.Count > 0));
         Assert.Contains("secrets/bob. That parameter is missing", (await Lab.FailureOfAsync("Deploy")).Summary);
 
         using var aws = new AwsClients(Lab.Settings, Lab.Clock);
@@ -197,14 +197,14 @@ public sealed class ClusterFolderTests : LabScenario
     {
         Write("cluster/scripts/find.yml", "script: {lang: mustache, source: '{}', params: {size: 1}}");
         var plan = await PlanAsync();
-        Assert.Matches("warning: cluster/scripts/find.yml line 1: Elasticsearch does not store params", plan.Declared);
+        Assert.Matches("warning: cluster/scripts/find.yml line 1: Elasticsearch does not store params", plan.Facts.DeclaredText);
         Assert.DoesNotContain("warning", plan.Image);
 
         Write("artifacts/plan.json", JsonSerializer.Serialize(plan.Kept, PlanJson.Default.KeptPlan));
         var offlinePlan = await Lab.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
-        Assert.StartsWith("warning: ", offlinePlan.Declared);
-        Assert.False(offlinePlan.Changes);
+        Assert.StartsWith("warning: ", offlinePlan.Facts.DeclaredText);
+        Assert.Empty(offlinePlan.Effects);
     }
 
     private async Task DeletedFolderRemovesOnlyOursAsync()
@@ -218,7 +218,7 @@ public sealed class ClusterFolderTests : LabScenario
         Assert.Contains("\"enabled\":false", await GetAsync("/_security/user/bob-a"));
         Assert.NotNull(await GetAsync("/_security/role/intern"));
         Assert.Contains("\"persistent\":{}", await GetAsync("/_cluster/settings"));
-        Assert.Empty((await PlanAsync()).Declared);
+        Assert.Empty((await PlanAsync()).Facts.DeclaredText);
     }
 
     private void Write(string path, string text) => Lab.Copy.Write(path, text);

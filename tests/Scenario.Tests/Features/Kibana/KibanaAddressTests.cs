@@ -53,7 +53,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         Assert.Equal(after != "none", deployed.Contains("Kibana is at https://kibana.example.com"));
         if (after != "none") Assert.Contains("<h2>Discover</h2>", await LogInAsync(Lab, deployed));
         await RequireOneVersionAtATimeAsync(upgrades ? 2 : 1);
-        Assert.False((await Lab.PlanAsync()).Changes);
+        Assert.Empty((await Lab.PlanAsync()).Effects);
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     private async Task<string> ChangeAddressAsync(string before, string after)
     {
         SetOptions(Addresses[after].Options);
-        Assert.NotNull((await Lab.PlanAsync()).Kibana);
+        Assert.NotNull((await Lab.PlanAsync()).Facts.Kibana);
         if (before == "ours" || after == "ours")
         {
             Assert.Contains("./build.sh ProvisionInfra", await FailsAsync("deploy", "Deploy"));

@@ -33,7 +33,7 @@ public sealed class KibanaTests : LabScenario
         Assert.Contains((await Lab.FailureOfAsync("Kibana --connect-as ann")).Next, line => line.Contains("\"Kibana\": true"));
 
         Lab.Copy.Configure(("Kibana", "true"));
-        Assert.Equal("start 8.17.2 after the roll", (await Lab.PlanAsync()).Kibana);
+        Assert.Equal("start 8.17.2 after the roll", (await Lab.PlanAsync()).Facts.Kibana);
         await Lab.MustAsync("Deploy");
 
         Assert.Equal(slots, (await Lab.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal)));
@@ -44,7 +44,7 @@ public sealed class KibanaTests : LabScenario
         Assert.Contains("may not use Discover", await LogInAsync("shop"));
         Assert.Equal("8.17.2, healthy", (await Lab.StatusAsync()).Kibana);
         Assert.All((await Lab.MustDeployAsync()).Outcomes, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
-        Assert.False((await Lab.PlanAsync()).Changes);
+        Assert.Empty((await Lab.PlanAsync()).Effects);
 
         await ChangeSecretsAsync();
         await Lab.UntilAlarmAsync("kibana", "OK");
@@ -159,7 +159,7 @@ public sealed class KibanaTests : LabScenario
         {
             var before = await Lab.TasksAsync();
             await store.WriteSecretAsync($"{SsmPath}/{name}", $"{Guid.NewGuid()}", overwrite: true, default);
-            Assert.Contains("the changed secrets", (await Lab.PlanAsync()).Kibana);
+            Assert.Contains("the changed secrets", (await Lab.PlanAsync()).Facts.Kibana);
 
             await Lab.MustAsync("Deploy");
 
@@ -178,7 +178,7 @@ public sealed class KibanaTests : LabScenario
 
     private async Task UpgradeAsync()
     {
-        Assert.Equal("after upgrading Elasticsearch, stop Kibana 8.16.4, then start Kibana 8.17.2", (await Lab.PlanAsync()).Kibana);
+        Assert.Equal("after upgrading Elasticsearch, stop Kibana 8.16.4, then start Kibana 8.17.2", (await Lab.PlanAsync()).Facts.Kibana);
 
         var outcomes = await Lab.MustDeployAsync();
 

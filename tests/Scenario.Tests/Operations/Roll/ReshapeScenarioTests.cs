@@ -48,9 +48,9 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Lab
             Assert.True(run.Succeeded, run.Output);
         });
 
-        output.WriteLine($"{plan.Roll}killed at: {string.Join("; ", run.KilledAtSteps)}\n{clientReport}");
+        output.WriteLine($"{plan.Facts.Roll}killed at: {string.Join("; ", run.KilledAtSteps)}\n{clientReport}");
         Assert.True(clientReport.ShowsNoDisruption(masterChanges), $"{clientReport}");
-        var steps = PlannedStep.Matches(plan.Roll).Select(step => step.Value.Replace("start", "create the services of")).ToList();
+        var steps = PlannedStep.Matches(plan.Facts.Roll).Select(step => step.Value.Replace("start", "create the services of")).ToList();
         Assert.StartsWith(run.KilledAtSteps[0], steps[0], StringComparison.Ordinal);
         Assert.All(steps, step => Assert.Contains(step, run.Output, StringComparison.Ordinal));
         var expected = expectedSlots.SelectMany(slot => "abc".Select(zone => slot.Replace('?', zone))).Order().ToList();

@@ -109,15 +109,15 @@ public sealed class ReshapeTests : LabScenario
     {
         Lab.Set("NodeGroups", """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""");
         var plan = await Lab.PlanAsync();
-        Assert.Contains("grow the volumes of es-a1, es-b1, es-c1 to 300 GiB", plan.Roll, StringComparison.Ordinal);
-        Assert.Contains("move es-a1, es-b1, es-c1 to m6i.2xlarge", plan.Roll, StringComparison.Ordinal);
+        Assert.Contains("grow the volumes of es-a1, es-b1, es-c1 to 300 GiB", plan.Facts.Roll, StringComparison.Ordinal);
+        Assert.Contains("move es-a1, es-b1, es-c1 to m6i.2xlarge", plan.Facts.Roll, StringComparison.Ordinal);
 
         await Lab.InterruptRollAsync(["Deploy"], "replace the instance", item: "es-");
         var rolled = await Lab.MustDeployAsync();
 
         Assert.True(rolled.Proof is { Proved: true, RedMoments: [] }, $"{rolled.Proof}");
         Assert.Equal(3, (await Lab.InstancesAsync("running")).Count(instance => instance.InstanceType == "m6i.2xlarge"));
-        Assert.False((await Lab.PlanAsync()).Changes);
+        Assert.Empty((await Lab.PlanAsync()).Effects);
     }
 
     private async Task AssertOtherCommandsRefusedAsync(string expectedText)

@@ -137,7 +137,7 @@ public sealed class UpgradeTests : LabScenario
         var refused = await Lab.FailureOfAsync("Deploy");
 
         Assert.All(
-            [preview.Summary, plan.Roll, refused.Summary],
+            [preview.Summary, plan.Facts.Roll, refused.Summary],
             text => Assert.Contains("index logs-2021 was created by Elasticsearch 7.x", text));
         Assert.Contains(refused.Next, line => line.Contains("PUT /<index>/_block/write"));
         Assert.Equal(before, await Lab.TasksAsync());
