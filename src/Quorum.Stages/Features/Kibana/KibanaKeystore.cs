@@ -11,24 +11,13 @@ namespace Quorum.Features.Kibana;
 /// The names and versions of the SSM parameters that contain Kibana's secret settings and encryption keys. This class does not store the
 /// values, which ECS passes directly from SSM to the container.
 /// </summary>
-internal sealed class KibanaKeystore
+/// <param name="Variables">Maps the environment variable of each of the team's secrets to its SSM parameter.</param>
+/// <param name="Fingerprint">A value that changes whenever a secret changes. A new value creates a new task definition revision, which
+/// restarts Kibana.</param>
+internal sealed record KibanaKeystore(IReadOnlyDictionary<string, string> Variables, string Fingerprint)
 {
     /// <summary>The container's entry point turns each environment variable with this prefix into a Kibana setting.</summary>
     private const string VariablePrefix = "QUORUM_KEYSTORE_";
-
-    private KibanaKeystore(Dictionary<string, string> variables, string fingerprint)
-    {
-        Variables = variables;
-        Fingerprint = fingerprint;
-    }
-
-    /// <summary>Maps the environment variable of each of the team's secrets to its SSM parameter.</summary>
-    public IReadOnlyDictionary<string, string> Variables { get; }
-
-    /// <summary>
-    /// A value that changes whenever a secret changes. A new value creates a new task definition revision, which restarts Kibana.
-    /// </summary>
-    public string Fingerprint { get; }
 
     /// <exception cref="StageException">A parameter's name is not a Kibana setting that a team is allowed to set.</exception>
     public static async Task<KibanaKeystore> ReadAsync(

@@ -25,12 +25,11 @@ namespace Quorum.Hosting.Runner;
 /// Performs the steps that all commands share: checking the account, taking the lock, recording the work in progress, and choosing between
 /// a preview and a real run.
 /// </summary>
-internal sealed class CommandRunner : IAsyncDisposable
+/// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
+internal sealed class CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display) : IAsyncDisposable
 {
-    private readonly IReadOnlyList<Command> _plan;
-    private readonly IDisplay _display;
-    private readonly WorkRecorder _workRecorder;
-    private readonly GitAnswers _gitAnswers;
+    private readonly WorkRecorder _workRecorder = new(plan);
+    private readonly GitAnswers _gitAnswers = new(clock);
     private readonly List<Problem> _undone = [];
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _heldLock;
@@ -38,16 +37,6 @@ internal sealed class CommandRunner : IAsyncDisposable
     private StopReason? _stopReason;
     private bool _hasChanged;
     private RunDeadline? _deadline;
-
-    /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
-    public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
-    {
-        Context = new(settings, clock);
-        _plan = plan;
-        _display = display;
-        _workRecorder = new(plan);
-        _gitAnswers = new(clock);
-    }
 
     /// <summary>Whether each command only reports what it would do, without changing anything.</summary>
     public bool DryRun { get; init; }
@@ -64,14 +53,14 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// <summary>The kind of the run's first failure, or null.</summary>
     public FailureKind? FirstFailure { get; set; }
 
-    public StageContext Context { get; private set; }
+    public StageContext Context { get; private set; } = new(settings, clock);
 
     public RunResults Results { get; } = new();
 
     /// <summary>The purpose of the run and the reason it stopped, for the first lines of the summary.</summary>
     public RunSubject Subject => new()
     {
-        DeployTarget = _plan.LastOrDefault(command => command.DeployTarget is not null)?.DeployTarget,
+        DeployTarget = plan.LastOrDefault(command => command.DeployTarget is not null)?.DeployTarget,
         IsDryRun = DryRun,
         Stop = _stopReason ?? StopReason.Failed,
         FailureKind = FirstFailure ?? FailureKind.Failed,
@@ -87,7 +76,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         await AdoptSettingsAsync();
         try
         {
-            var outcome = await _display.ShowAsync(
+            var outcome = await display.ShowAsync(
                 command, Context, output => PreviewOrExecuteAsync(command, output, interrupt), interrupt);
             FailIfIncomplete(command);
             return outcome;
@@ -192,7 +181,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         try
         {
             var outcome = DryRun ? await PreviewAsync(command, run) : await ExecuteAsync(command, run, interrupt);
-            var unused = command.Name == _plan.LastOrDefault(each => each.AcceptsAllowOption)?.Name
+            var unused = command.Name == plan.LastOrDefault(each => each.AcceptsAllowOption)?.Name
                 ? run.Settings.Consent.UnusedWarnings
                 : [];
             return outcome.Warn(unused).Concluded();
@@ -222,7 +211,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// </summary>
     private void FailIfIncomplete(Command finished)
     {
-        var next = _plan.SkipWhile(each => each.Name != finished.Name).ElementAtOrDefault(1);
+        var next = plan.SkipWhile(each => each.Name != finished.Name).ElementAtOrDefault(1);
         var isDeploying = finished.DeployTarget is not null && next?.DeployTarget is not null;
         var mayContinue = isDeploying || (next is SmokeCommand && !HasOtherTargets);
         if (mayContinue || Problem.ToException(_undone) is not { } failure) return;
@@ -266,11 +255,11 @@ internal sealed class CommandRunner : IAsyncDisposable
         _undone.AddRange(outcome.Undone);
 
         var result = _undone is [] ? HistoryEntry.Completed : $"{HistoryEntry.Completed}, but a part was left undone";
-        outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome, result);
+        outcome = await new HistoryRecorder(plan).CloseAsync(command, run, outcome, result);
         outcome = await _workRecorder.CloseAsync(command, run, outcome);
         await Context.Runs.EndAsync(result);
 
-        var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
+        var next = plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
         if (next is not { HoldsLock: true }) await ReleaseLockAsync();
         return outcome;
     }
@@ -278,7 +267,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// <summary>Refuses a run that could never finish its first step, so that it does not leave a change half done.</summary>
     private void RequireLastingCredentials(Command next, QuorumSettings settings)
     {
-        var remaining = _plan.SkipWhile(command => command.Name != next.Name).ToList();
+        var remaining = plan.SkipWhile(command => command.Name != next.Name).ToList();
         if (remaining.Exists(command => command.Effect == Effect.ChangesStack))
             DeadlineOf(settings)?.RequireCredentialsFor(Context.Clock.Now, RunDeadline.StackUpdateTime, "an update of the stack");
         if (remaining.Exists(command => command.RestartsNodes))
@@ -311,8 +300,8 @@ internal sealed class CommandRunner : IAsyncDisposable
         _failure = null;
         if (failure is null) return;
 
-        var next = _plan.Where(command => command.RunsAfterFailure(failure)).Take(1);
-        if (!DryRun && _plan.Any(command => command is RollServiceCommand))
+        var next = plan.Where(command => command.RunsAfterFailure(failure)).Take(1);
+        if (!DryRun && plan.Any(command => command is RollServiceCommand))
             next = next.Concat(BlockedDeployment.UrgentCommandsAfter(failure));
 
         foreach (var command in next)
