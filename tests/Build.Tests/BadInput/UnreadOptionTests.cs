@@ -1,4 +1,5 @@
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Running.Unfinished;
 using Quorum.Build.Engine;
 using Quorum.Hosting.Runner;
 
@@ -42,6 +43,15 @@ public sealed class UnreadOptionTests
         parameter => Assert.All(
             parameter.Description!.Split(':')[0].Split(", "),
             target => Assert.Empty(Unread(TestInput.Read([target, parameter.Option, "true"])))));
+
+    /// <summary>A command gets its options by name, so a misspelled one would always be empty.</summary>
+    [Fact]
+    public void Options_OfEachCommand_AreParametersOfTheBuild()
+    {
+        var commands = new TargetCommands(TestInput.Read("")).Of(TestInput.Build.Targets);
+        var parameters = TestInput.Build.Parameters.Select(parameter => parameter.Name).Append(nameof(BuildInput.Root));
+        Assert.Empty(commands.SelectMany(CommandOptions.NamesOf).Except(parameters));
+    }
 
     internal static IEnumerable<string> Unread(BuildInput input) =>
         UnreadOptions.Of(input, EarlierResults.AssumedPlan(input, [])).Select(problem => $"{problem}");
