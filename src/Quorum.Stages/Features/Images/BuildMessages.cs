@@ -12,11 +12,15 @@ internal sealed partial class BuildMessages(IProgress<StageProgress> progress) :
     /// <summary>Lines of the failing step that an error shows.</summary>
     private const int ShownLines = 20;
 
+    /// <summary>What the engine says when its disk is full, in a build or a push, and the advice for it.</summary>
+    public static (string, string) FullDisk => (
+        "no space left on device",
+        $"The Docker engine's disk is full: check its usage with {ShellCommand.Of("docker system df")}, then free space. "
+            + $"If you use {ShellCommand.Of("docker system prune")}, it also deletes every stopped container on the machine.");
+
     private static (string, string)[] Known =>
     [
-        ("no space left on device",
-            $"The Docker engine's disk is full: check its usage with {ShellCommand.Of("docker system df")}, then free space. "
-                + $"If you use {ShellCommand.Of("docker system prune")}, it also deletes every stopped container on the machine."),
+        FullDisk,
         (
             "exec format error",
             "This machine cannot run the image's platform: install emulation "

@@ -55,10 +55,7 @@ internal sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClo
         (
             "registry cannot write",
             $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Rerun}"),
-        (
-            "no space left on device",
-            $"The Docker engine's disk is full: check its usage with {ShellCommand.Of("docker system df")}, then free space. "
-                + $"If you use {ShellCommand.Of("docker system prune")}, it also deletes every stopped container on the machine."),
+        BuildMessages.FullDisk,
         ("name unknown|repository.*not exist", $"The repository was deleted during the push: run {Advice.Rerun}"),
         (
             "denied|403 Forbidden",
