@@ -86,13 +86,6 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         }
     }
 
-    /// <summary>Returns true if ILM would soon delete the index under this retention, if it continued from its saved step.</summary>
-    public bool WouldExpireUnder(string? retention)
-    {
-        var waitsForRollover = PolicyRollsOver && !HasRolledOver && Progress.FinalDate is null;
-        return !waitsForRollover && LifecycleRule.IsExpired(Age, retention);
-    }
-
     /// <summary>Returns the one update of settings that ends the hold.</summary>
     public JsonObject ResumeSettings()
     {

@@ -52,7 +52,7 @@ internal static class LifecycleRule
     public static string? RetentionOf(JsonNode? phases) =>
         phases?["delete"]?["actions"]?["delete"] is null ? null : $"{phases["delete"]!["min_age"] ?? "0ms"}";
 
-    public static bool IsExpired(TimeSpan age, string? retention) =>
+    private static bool IsExpired(TimeSpan age, string? retention) =>
         retention is not null && age + ImminentDeletionWindow >= (ParseDuration(retention) ?? TimeSpan.Zero);
 
     public static JsonNode? RolloverOf(JsonNode? phases) => phases?["hot"]?["actions"]?["rollover"];
