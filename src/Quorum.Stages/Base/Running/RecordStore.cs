@@ -56,6 +56,5 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
             $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, but the limit is {MaxBytes}. "
                 + "Quorum stores its own state in this parameter, and no permission or quota raises the limit");
 
-    public Task DeleteAsync(string record, CancellationToken cancellation) => AwsFailures.Classify(
-        $"ssm:DeleteParameter {ParameterOf(record)}", () => ssm.DeleteIfPresentAsync(ParameterOf(record), cancellation), cancellation);
+    public Task DeleteAsync(string record, CancellationToken cancellation) => ssm.DeleteIfPresentAsync(ParameterOf(record), cancellation);
 }

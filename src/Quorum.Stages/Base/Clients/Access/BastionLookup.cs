@@ -130,14 +130,12 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         var pings = new Dictionary<string, string>();
         foreach (var ids in running.Select(each => each.InstanceId).Chunk(MostFilterValues))
         {
-            var request = new DescribeInstanceInformationRequest { Filters = [new() { Key = "InstanceIds", Values = [.. ids] }] };
-            do
-            {
-                var answer = await ssm.DescribeInstanceInformationAsync(request, cancellation);
-                foreach (var agent in answer.InstanceInformationList ?? []) pings[agent.InstanceId] = agent.PingStatus.Value;
-                request.NextToken = answer.NextToken;
-            }
-            while (request.NextToken is { Length: > 0 });
+            List<InstanceInformationStringFilter> filters = [new() { Key = "InstanceIds", Values = [.. ids] }];
+            var pages = await Pages.ReadAllAsync(
+                token => ssm.DescribeInstanceInformationAsync(new() { Filters = filters, NextToken = token }, cancellation),
+                page => page.NextToken);
+            foreach (var agent in pages.SelectMany(page => page.InstanceInformationList ?? []))
+                pings[agent.InstanceId] = agent.PingStatus.Value;
         }
 
         return

@@ -172,15 +172,8 @@ internal sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
     private static async Task<List<string>> PagesAsync<T>(
         Func<string?, Task<T>> read, Func<T, (List<string>? Arns, string? Next)> content, CancellationToken cancellation)
     {
-        var all = new List<string>();
-        string? next = null;
-        do
-        {
-            (var arns, next) = content(await AskAsync(() => read(next), cancellation));
-            all.AddRange(arns ?? []);
-        }
-        while (next is { Length: > 0 });
-        return all;
+        var pages = await Pages.ReadAllAsync(next => AskAsync(() => read(next), cancellation), page => content(page).Next);
+        return [.. pages.SelectMany(page => content(page).Arns ?? [])];
     }
 
     private static async Task<IReadOnlyList<TItem>> DescribeAsync<T, TItem>(

@@ -2,7 +2,6 @@ using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Base.Clients.Sharing;
 using Quorum.Foundation;
-using Quorum.Rollout;
 
 namespace Quorum.Base.Clients.Aws;
 
@@ -13,33 +12,22 @@ internal sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction 
     private const int MaxByPath = 10;
 
     /// <summary>Null when there is no such parameter.</summary>
-    public Task<string?> ReadAsync(string name, CancellationToken cancellation) =>
-        GetAsync(new() { Name = name, WithDecryption = true }, cancellation);
+    public Task<string?> ReadAsync(string name, CancellationToken cancellation) => GetAsync(name, decrypts: true, cancellation);
 
     /// <summary>Reads a parameter that is not encrypted. The request is that of a record, so a run sends it only once.</summary>
-    public Task<string?> ReadPlainAsync(string name, CancellationToken cancellation) => GetAsync(new() { Name = name }, cancellation);
+    public Task<string?> ReadPlainAsync(string name, CancellationToken cancellation) => GetAsync(name, decrypts: null, cancellation);
 
-    private Task<string?> GetAsync(GetParameterRequest request, CancellationToken cancellation) =>
-        Sorted(
-            $"ssm:GetParameter {request.Name}",
-            async () =>
+    private async Task<string?> GetAsync(string name, bool? decrypts, CancellationToken cancellation)
     {
-        try
-        {
-            var answer = await ssm.GetParameterAsync(request, cancellation);
-            if (answer.Parameter.Type == ParameterType.SecureString) redaction.Add(answer.Parameter.Value);
-            return answer.Parameter.Value;
-        }
-        catch (Exception missing) when (missing is ParameterNotFoundException or ParameterVersionNotFoundException)
-        {
-            return null;
-        }
-    }, cancellation);
+        var parameter = await Explained(() => ssm.FindAsync(name, cancellation, decrypts));
+        if (parameter?.Type == ParameterType.SecureString) redaction.Add(parameter.Value);
+        return parameter?.Value;
+    }
 
     /// <returns>The values in the order of the names, with null for a parameter that does not exist.</returns>
     public async Task<List<string?>> ReadAllAsync(IEnumerable<string> names, CancellationToken cancellation)
     {
-        var found = await Sorted("ssm:GetParameters", () => ssm.FindAllAsync(names, decrypts: true, cancellation), cancellation);
+        var found = await Explained(() => ssm.FindAllAsync(names, decrypts: true, cancellation));
         foreach (var secret in found.Where(parameter => parameter?.Type == ParameterType.SecureString)) redaction.Add(secret!.Value);
         return found.ConvertAll(parameter => parameter?.Value);
     }
@@ -52,7 +40,7 @@ internal sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction 
     {
         var listings = Concurrently.SelectAsync(folders, folder => NamesAsync(folder, cancellation), cancellation);
         var unlisted = others.Distinct().Where(name => !folders.Any(folder => name.StartsWith($"{folder}/", StringComparison.Ordinal)));
-        var found = await Sorted("ssm:GetParameters", () => ssm.FindAllAsync(unlisted, decrypts: false, cancellation), cancellation);
+        var found = await Explained(() => ssm.FindAllAsync(unlisted, decrypts: false, cancellation));
         return (await listings).SelectMany(names => names).Concat(found.Select(each => each?.Name).OfType<string>()).ToHashSet();
     }
 
@@ -65,31 +53,20 @@ internal sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction 
         (await ListAsync(path, cancellation)).ToDictionary(each => each.Key, each => each.Value.Version, StringComparer.Ordinal);
 
     /// <summary>The same with the time at which that version was stored.</summary>
-    internal Task<Dictionary<string, (long Version, DateTime? Stored)>> ListAsync(string path, CancellationToken cancellation) =>
-        Sorted(
-            $"ssm:GetParametersByPath {path}",
-            async () =>
+    internal async Task<Dictionary<string, (long Version, DateTime? Stored)>> ListAsync(string path, CancellationToken cancellation)
     {
+        var pages = await Explained(() => Pages.ReadAllAsync(ReadPageAsync, page => page.NextToken));
         var versions = new Dictionary<string, (long Version, DateTime? Stored)>(StringComparer.Ordinal);
-        string? next = null;
-        do
-        {
-            var request = new GetParametersByPathRequest
-            {
-                Path = path,
-                Recursive = true,
-                WithDecryption = false,
-                MaxResults = MaxByPath,
-                NextToken = next,
-            };
-            var page = await ssm.GetParametersByPathAsync(request, cancellation);
-            foreach (var parameter in page.Parameters ?? [])
-                versions[parameter.Name] = (parameter.Version ?? 0, parameter.LastModifiedDate);
-            next = page.NextToken;
-        }
-        while (next is { Length: > 0 });
+        foreach (var parameter in pages.SelectMany(page => page.Parameters ?? []))
+            versions[parameter.Name] = (parameter.Version ?? 0, parameter.LastModifiedDate);
         return versions;
-    }, cancellation);
+
+        Task<GetParametersByPathResponse> ReadPageAsync(string? token) => AwsFailures.Classify(
+            $"ssm:GetParametersByPath {path}",
+            () => ssm.GetParametersByPathAsync(
+                new() { Path = path, Recursive = true, WithDecryption = false, MaxResults = MaxByPath, NextToken = token }, cancellation),
+            cancellation);
+    }
 
     /// <returns>False when it already exists and must not be overwritten.</returns>
     public Task<bool> WriteSecretAsync(string name, string value, bool overwrite, CancellationToken cancellation)
@@ -111,39 +88,17 @@ internal sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction 
         PutAsync(new PutParameterRequest { Name = name, Value = value, Type = ParameterType.String, Overwrite = overwrite }, cancellation);
 
     /// <summary>Deletes the parameter if it exists.</summary>
-    public Task DeleteAsync(string name, CancellationToken cancellation) =>
-        Sorted($"ssm:DeleteParameter {name}", () => ssm.DeleteIfPresentAsync(name, cancellation), cancellation);
+    public Task DeleteAsync(string name, CancellationToken cancellation) => Explained(() => ssm.DeleteIfPresentAsync(name, cancellation));
 
-    private Task<bool> PutAsync(PutParameterRequest request, CancellationToken cancellation) =>
-        Sorted(
-            $"ssm:PutParameter {request.Name}",
-            async () =>
+    private async Task<bool> PutAsync(PutParameterRequest request, CancellationToken cancellation)
     {
         // Standard parameters (4 KB) are free. Only a large bundle of CAs does not fit.
         request.Tier = ParameterTier.IntelligentTiering;
-        try
-        {
-            await ssm.PutParameterAsync(request, cancellation);
-            return true;
-        }
-        catch (ParameterAlreadyExistsException) when (request.Overwrite != true)
-        {
-            return false;
-        }
-    }, cancellation);
-
-    private static async Task<T> Sorted<T>(string what, Func<Task<T>> call, CancellationToken cancellation)
-    {
-        try
-        {
-            return await AwsFailures.Classify(what, call, cancellation);
-        }
-        catch (Exception e) when (e.IsPortFailure)
-        {
-            throw new StageException(
-                $"Quorum could not read or write the cluster's secrets in SSM Parameter Store: {e.Message}",
-                AwsFailures.WayOut(e, "ssm:GetParameter, ssm:PutParameter, kms:Decrypt"),
-                e);
-        }
+        return await Explained(() => ssm.PutAsync(request, cancellation)) is not null;
     }
+
+    private static Task<T> Explained<T>(Func<Task<T>> calls) => AwsFailures.Explain(
+        "Quorum could not read or write the cluster's secrets in SSM Parameter Store",
+        "ssm:GetParameter, ssm:PutParameter, kms:Decrypt",
+        calls);
 }

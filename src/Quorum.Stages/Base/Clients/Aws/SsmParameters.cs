@@ -4,6 +4,7 @@ using Quorum.Base.Clients.Sharing;
 
 namespace Quorum.Base.Clients.Aws;
 
+/// <summary>Reads and writes SSM parameters. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
 internal static class SsmParameters
 {
     private const int MaxNamesPerCall = 10;
@@ -24,12 +25,14 @@ internal static class SsmParameters
 
     /// <param name="name">The parameter name. Append <c>:N</c> to read version N.</param>
     /// <returns>Null if the parameter or the version does not exist.</returns>
-    public static async Task<Parameter?> FindAsync(this IAmazonSimpleSystemsManagement ssm, string name, CancellationToken cancellation)
+    public static async Task<Parameter?> FindAsync(
+        this IAmazonSimpleSystemsManagement ssm, string name, CancellationToken cancellation, bool? decrypts = null)
     {
         try
         {
+            var request = new GetParameterRequest { Name = name, WithDecryption = decrypts };
             var response = await AwsFailures.Classify(
-                $"ssm:GetParameter {name}", () => ssm.GetParameterAsync(new() { Name = name }, cancellation), cancellation);
+                $"ssm:GetParameter {name}", () => ssm.GetParameterAsync(request, cancellation), cancellation);
             return response.Parameter;
         }
         catch (Exception e) when (e.InnerException is ParameterNotFoundException or ParameterVersionNotFoundException)
@@ -43,14 +46,20 @@ internal static class SsmParameters
     public static async Task<long?> WriteAsync(
         this IAmazonSimpleSystemsManagement ssm, string name, string value, bool overwrite, CancellationToken cancellation)
     {
+        var request = new PutParameterRequest { Name = name, Value = value, Type = ParameterType.String, Overwrite = overwrite };
+        return (await ssm.PutAsync(request, cancellation))?.Version;
+    }
+
+    /// <returns>Null if the parameter already exists and must not be overwritten.</returns>
+    public static async Task<PutParameterResponse?> PutAsync(
+        this IAmazonSimpleSystemsManagement ssm, PutParameterRequest request, CancellationToken cancellation)
+    {
         try
         {
-            var request = new PutParameterRequest { Name = name, Value = value, Type = ParameterType.String, Overwrite = overwrite };
-            var response = await AwsFailures.Classify(
-                $"ssm:PutParameter {name}", () => ssm.PutParameterAsync(request, cancellation), cancellation);
-            return response.Version;
+            return await AwsFailures.Classify(
+                $"ssm:PutParameter {request.Name}", () => ssm.PutParameterAsync(request, cancellation), cancellation);
         }
-        catch (Exception e) when (!overwrite && e.InnerException is ParameterAlreadyExistsException)
+        catch (Exception e) when (request.Overwrite != true && e.InnerException is ParameterAlreadyExistsException)
         {
             return null;
         }
@@ -63,10 +72,11 @@ internal static class SsmParameters
     {
         try
         {
-            await ssm.DeleteParameterAsync(new DeleteParameterRequest { Name = name }, cancellation);
+            await AwsFailures.Classify(
+                $"ssm:DeleteParameter {name}", () => ssm.DeleteParameterAsync(new() { Name = name }, cancellation), cancellation);
             return true;
         }
-        catch (ParameterNotFoundException)
+        catch (Exception e) when (e.InnerException is ParameterNotFoundException)
         {
             return false;
         }

@@ -21,26 +21,18 @@ internal static class TaggedInstances
         List<Filter> filters = values.Count == 0
             ? [new("instance-state-name", ["pending", "running", "stopping", "stopped"])]
             : [new($"tag:{tag}", values), new("instance-state-name", states)];
-        var request = new DescribeInstancesRequest { Filters = [new($"tag:{ClusterTag}", [cluster]), .. filters] };
-        var found = await ec2.AllInstancesAsync(request, cancellation);
+        var found = await ec2.AllInstancesAsync([new($"tag:{ClusterTag}", [cluster]), .. filters], cancellation);
         if (values.Count > 0) return found;
 
         return found.FindAll(instance => instance.Tags.Value(tag) is not null && states.Contains(instance.State.Name.Value));
     }
 
     /// <summary>Returns the instances of all pages of the response.</summary>
-    public static async Task<List<Instance>> AllInstancesAsync(
-        this IAmazonEC2 ec2, DescribeInstancesRequest request, CancellationToken cancellation)
+    public static async Task<List<Instance>> AllInstancesAsync(this IAmazonEC2 ec2, List<Filter> filters, CancellationToken cancellation)
     {
-        var found = new List<Instance>();
-        do
-        {
-            var response = await ec2.DescribeInstancesAsync(request, cancellation);
-            found.AddRange((response.Reservations ?? []).SelectMany(reservation => reservation.Instances ?? []));
-            request.NextToken = response.NextToken;
-        }
-        while (request.NextToken is { Length: > 0 });
-        return found;
+        var pages = await Pages.ReadAllAsync(
+            token => ec2.DescribeInstancesAsync(new() { Filters = filters, NextToken = token }, cancellation), page => page.NextToken);
+        return [.. pages.SelectMany(page => page.Reservations ?? []).SelectMany(reservation => reservation.Instances ?? [])];
     }
 
     public static string? Value(this List<Tag>? tags, string key) => tags?.Find(tag => tag.Key == key)?.Value;

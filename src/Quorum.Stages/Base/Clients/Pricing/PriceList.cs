@@ -124,16 +124,13 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
             ["MaxResults"] = PageSize,
         };
 
-        List<string> found = [];
-        while (true)
+        var pages = await Pages.ReadAllAsync(ReadPageAsync, page => Text(page, "NextToken"));
+        return [.. pages.SelectMany(page => page.GetProperty("PriceList").EnumerateArray()).Select(offer => $"{offer}")];
+
+        Task<JsonElement> ReadPageAsync(string? token)
         {
-            var page = await PostAsync(query, cancellation);
-            found.AddRange(page.GetProperty("PriceList").EnumerateArray().Select(offer => $"{offer}"));
-
-            var next = Text(page, "NextToken");
-            if (string.IsNullOrEmpty(next)) return found;
-
-            query["NextToken"] = next;
+            if (token is not null) query["NextToken"] = token;
+            return PostAsync(query, cancellation);
         }
     }
 

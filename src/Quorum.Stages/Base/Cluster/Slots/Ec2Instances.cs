@@ -76,17 +76,13 @@ internal sealed class Ec2Instances(IAmazonEC2 ec2, string cluster, IClock clock)
 
     private async Task<List<LaunchTemplate>> AllTemplatesAsync(CancellationToken cancellation)
     {
-        var templates = new List<LaunchTemplate>();
-        var request = new DescribeLaunchTemplatesRequest { Filters = [new Filter($"tag:{ClusterTag}", [cluster])] };
-        do
-        {
-            var answer = await AwsFailures.Classify(
-                "ec2:DescribeLaunchTemplates", () => ec2.DescribeLaunchTemplatesAsync(request, cancellation), cancellation);
-            templates.AddRange(answer.LaunchTemplates ?? []);
-            request.NextToken = answer.NextToken;
-        }
-        while (request.NextToken is { Length: > 0 });
-        return templates;
+        List<Filter> filters = [new($"tag:{ClusterTag}", [cluster])];
+        var pages = await AwsFailures.Classify("ec2:DescribeLaunchTemplates", ReadPagesAsync, cancellation);
+        return [.. pages.SelectMany(page => page.LaunchTemplates ?? [])];
+
+        Task<List<DescribeLaunchTemplatesResponse>> ReadPagesAsync() => Pages.ReadAllAsync(
+            token => ec2.DescribeLaunchTemplatesAsync(new() { Filters = filters, NextToken = token }, cancellation),
+            page => page.NextToken);
     }
 
     private Task<List<Instance>> OfSlotsAsync(List<string> states, CancellationToken cancellation) => AwsFailures.Classify(

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Amazon.EC2;
-using Amazon.EC2.Model;
 using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using Quorum.Foundation;
@@ -58,8 +57,7 @@ internal sealed partial class CpuQuota(InfraConfig config, IAmazonEC2 ec2, Func<
 
     private async Task<int> CountUsedAsync(CancellationToken cancellation)
     {
-        var request = new DescribeInstancesRequest { Filters = [new("instance-state-name", ["pending", "running"])] };
-        var instances = await ec2.AllInstancesAsync(request, cancellation);
+        var instances = await ec2.AllInstancesAsync([new("instance-state-name", ["pending", "running"])], cancellation);
 
         // Spot instances and Dedicated Hosts have their own quotas.
         return instances
