@@ -50,11 +50,12 @@ internal sealed class GitHubVariables(CommandRun run, InfraConfig config)
 
     private async Task<string?> RoleAsync(string name)
     {
-        using var iam = run.Context.Aws.SigningClient("iam");
-        using var form = new FormUrlEncodedContent(
-            [new("Action", "GetRole"), new("Version", "2010-05-08"), new("RoleName", config.RoleName(name))]);
+        using var iam = run.Context.Aws.SigningClient(QueryApi.Iam.Service);
         var role = await AccountCalls.SendAsync(
-            "iam:GetRole", () => QueryCall.PostAsync(iam, form, "IAM", "Role", run.Cancellation), run.Cancellation, "NoSuchEntity");
+            "iam:GetRole",
+            () => QueryApi.Iam.CallAsync(iam, "GetRole", [new("RoleName", config.RoleName(name))], "Role", run.Cancellation),
+            run.Cancellation,
+            "NoSuchEntity");
         return QueryCall.Text(role, "Arn");
     }
 }

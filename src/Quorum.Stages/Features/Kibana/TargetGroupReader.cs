@@ -1,5 +1,4 @@
 using System.Xml.Linq;
-using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using Quorum.Infra.Kibana;
 using static Quorum.Base.Clients.Aws.QueryCall;
@@ -9,7 +8,7 @@ namespace Quorum.Features.Kibana;
 /// <summary>Reads one of Kibana's target groups from Elastic Load Balancing.</summary>
 internal sealed class TargetGroupReader(AwsClients aws, string arn)
 {
-    private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
+    private static readonly QueryApi Api = QueryApi.LoadBalancing;
 
     public static string NameOf(string arn) => arn.Split('/')[^2];
 
@@ -57,22 +56,14 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
     /// <returns>Null when there is no such group.</returns>
     private Task<XElement?> QueryAsync(string operation, string arnField, CancellationToken cancellation)
     {
-        var iamAction = $"{Service}:{operation}";
+        var iamAction = $"{Api.Service}:{operation}";
         return AwsFailures.Explain(
             "Kibana's target group could not be read", iamAction, () => AwsFailures.Classify(iamAction, CallAsync, cancellation));
 
         async Task<XElement?> CallAsync()
         {
-            using var http = aws.SigningClient(Service);
-            using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ApiVersion), new(arnField, arn)]);
-            try
-            {
-                return await PostAsync(http, form, "Elastic Load Balancing", $"{operation}Result", cancellation);
-            }
-            catch (AmazonServiceException missing) when (missing.ErrorCode == "TargetGroupNotFound")
-            {
-                return null;
-            }
+            using var http = aws.SigningClient(Api.Service);
+            return await Api.FindAsync(http, operation, [new(arnField, arn)], $"{operation}Result", ["TargetGroupNotFound"], cancellation);
         }
     }
 }

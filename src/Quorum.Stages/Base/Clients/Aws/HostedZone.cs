@@ -16,6 +16,8 @@ internal sealed class HostedZone(HttpClient http, string id, CancellationToken c
 
     public async Task<IEnumerable<string?>> VpcsAsync() => (await GetAsync("", "VPCs")).Elements().Select(vpc => Text(vpc, "VPCId"));
 
+    public async Task<string?> CommentAsync() => Text(Find(await GetAsync("", "HostedZone"), "Config"), "Comment");
+
     public async Task<List<string>> NamesAsync()
     {
         var names = new List<string>();
@@ -48,9 +50,13 @@ internal sealed class HostedZone(HttpClient http, string id, CancellationToken c
         static XElement Xml(string name, params object[] content) => new(XmlNamespace + name, content);
     }
 
-    private async Task<XElement> GetAsync(string pathSuffix, string resultElement)
+    /// <summary>Reads any path of Route 53's API.</summary>
+    public static async Task<XElement> GetAsync(HttpClient http, string path, string resultElement, CancellationToken cancellation)
     {
-        using var response = await http.GetAsync(_path + pathSuffix, cancellation);
+        using var response = await http.GetAsync(path, cancellation);
         return await ReadAsync(response, "Route 53", resultElement, cancellation);
     }
+
+    private Task<XElement> GetAsync(string pathSuffix, string resultElement) =>
+        GetAsync(http, _path + pathSuffix, resultElement, cancellation);
 }

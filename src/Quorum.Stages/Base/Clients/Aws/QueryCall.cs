@@ -4,21 +4,13 @@ using Amazon.Runtime;
 
 namespace Quorum.Base.Clients.Aws;
 
-/// <summary>Calls AWS's Query APIs directly, to avoid depending on SDK packages that a NuGet feed may lack.</summary>
+/// <summary>Reads the XML of AWS services that Quorum calls directly, because a NuGet feed may lack their SDK packages.</summary>
 internal static class QueryCall
 {
     /// <param name="service">The service's name as it appears in error messages.</param>
     /// <param name="resultElement">The name of the element to return.</param>
     /// <exception cref="AmazonServiceException">The service refused the call.</exception>
     /// <exception cref="AmazonClientException">The response did not come from the service.</exception>
-    public static async Task<XElement> PostAsync(
-        HttpClient http, FormUrlEncodedContent form, string service, string resultElement, CancellationToken cancellation)
-    {
-        using var response = await http.PostAsync("", form, cancellation);
-        return await ReadAsync(response, service, resultElement, cancellation);
-    }
-
-    /// <inheritdoc cref="PostAsync"/>
     public static async Task<XElement> ReadAsync(
         HttpResponseMessage response, string service, string resultElement, CancellationToken cancellation)
     {

@@ -16,7 +16,7 @@ internal sealed record ScalingActivity(string Status, string Text)
 /// <param name="http">An HTTP client that signs requests for <see cref="Service"/> and sends them to its endpoint.</param>
 internal sealed class ScalingActivities(HttpClient http)
 {
-    public const string Service = "autoscaling", ApiVersion = "2011-01-01";
+    public const string Service = "autoscaling";
 
     private const string Operation = "DescribeScalingActivities";
 
@@ -27,14 +27,8 @@ internal sealed class ScalingActivities(HttpClient http)
 
     private async Task<ScalingActivity?> QueryAsync(string group, CancellationToken cancellation)
     {
-        using var form = new FormUrlEncodedContent(
-        [
-            new("Action", Operation),
-            new("Version", ApiVersion),
-            new("AutoScalingGroupName", group),
-            new("MaxRecords", "1"),
-        ]);
-        var activities = await PostAsync(http, form, "Auto Scaling", "Activities", cancellation);
+        var activities = await QueryApi.AutoScaling.CallAsync(
+            http, Operation, [new("AutoScalingGroupName", group), new("MaxRecords", "1")], "Activities", cancellation);
         var last = activities.Elements().FirstOrDefault();
         if (last is null) return null;
 

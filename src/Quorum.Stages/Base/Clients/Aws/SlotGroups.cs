@@ -15,33 +15,32 @@ internal sealed class SlotGroups(HttpClient http)
 {
     private const string OnDemandPercentage = "OnDemandPercentageAboveBaseCapacity";
 
+    private static readonly QueryApi Api = QueryApi.AutoScaling;
+
     public async Task<List<SlotGroup>> ReadAsync(string cluster, CancellationToken cancellation)
     {
+        const string action = "DescribeAutoScalingGroups";
         var fields = new Dictionary<string, string>
         {
             ["Filters.member.1.Name"] = $"tag:{TaggedInstances.ClusterTag}",
             ["Filters.member.1.Values.member.1"] = cluster,
         };
-        var groups = new List<SlotGroup>();
-        while (true)
-        {
-            var page = await CallAsync("DescribeAutoScalingGroups", fields, cancellation);
-            groups.AddRange(Members(page, "AutoScalingGroups").Select(Parse).OfType<SlotGroup>());
-            if (Find(page, "NextToken")?.Value is not [_, ..] token) return groups;
-
-            fields["NextToken"] = token;
-        }
+        var pages = await AwsFailures.Classify(
+            $"{Api.Service}:{action}", () => Api.PagesAsync(http, action, fields, $"{action}Response", cancellation), cancellation);
+        return [.. pages.SelectMany(page => Members(page, "AutoScalingGroups")).Select(Parse).OfType<SlotGroup>()];
     }
 
     /// <summary>Switches the group to On-Demand. Auto Scaling then replaces its Spot instance, even if a node is running on it.</summary>
     public Task SwitchToOnDemandAsync(SlotGroup group, CancellationToken cancellation)
     {
+        const string action = "UpdateAutoScalingGroup";
         var fields = new Dictionary<string, string>
         {
             ["AutoScalingGroupName"] = group.Name,
             [$"MixedInstancesPolicy.InstancesDistribution.{OnDemandPercentage}"] = "100",
         };
-        return CallAsync("UpdateAutoScalingGroup", fields, cancellation);
+        return AwsFailures.Classify(
+            $"{Api.Service}:{action}", () => Api.CallAsync(http, action, fields, $"{action}Response", cancellation), cancellation);
     }
 
     /// <returns>Null for a group that does not belong to a slot, such as the bastion's group.</returns>
@@ -60,13 +59,4 @@ internal sealed class SlotGroups(HttpClient http)
     }
 
     private static IEnumerable<XElement> Members(XElement parent, string list) => Find(parent, list)?.Elements() ?? [];
-
-    private async Task<XElement> CallAsync(string operation, Dictionary<string, string> fields, CancellationToken cancellation)
-    {
-        using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ScalingActivities.ApiVersion), .. fields]);
-        return await AwsFailures.Classify(
-            $"{ScalingActivities.Service}:{operation}",
-            () => PostAsync(http, form, "Auto Scaling", $"{operation}Response", cancellation),
-            cancellation);
-    }
 }

@@ -1,7 +1,6 @@
 using System.Xml.Linq;
 using Amazon.EC2;
 using Amazon.EC2.Model;
-using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using static Quorum.Base.Clients.Aws.QueryCall;
 
@@ -17,14 +16,13 @@ internal sealed class BalancerClient(
     IAmazonEC2 ec2,
     CancellationToken cancellation)
 {
-    private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
-
+    private static readonly QueryApi Api = QueryApi.LoadBalancing;
     private static readonly string[] DisconnectedStates = ["deleted", "rejected", "failed", "expired"];
 
     /// <returns>Null when the account has no balancer of this name.</returns>
     public async Task<FoundBalancer?> FindAsync(string name)
     {
-        using var http = createSignedClient(Service);
+        using var http = createSignedClient(Api.Service);
         var response = await CallAsync(http, "DescribeLoadBalancers", [new("Names.member.1", name)]);
         if (Find(response, "LoadBalancerArn") is not { } arn) return null;
 
@@ -35,7 +33,7 @@ internal sealed class BalancerClient(
     public async Task SetSubnetsAsync(string arn, IEnumerable<string> subnets)
     {
         var members = subnets.Select((id, index) => KeyValuePair.Create($"Subnets.member.{index + 1}", id));
-        using var http = await createWriteClient(Service);
+        using var http = await createWriteClient(Api.Service);
         await CallAsync(http, "SetSubnets", [new("LoadBalancerArn", arn), .. members]);
     }
 
@@ -51,21 +49,8 @@ internal sealed class BalancerClient(
         return [.. connected.Select(each => each.VpcEndpointId)];
     }
 
-    private Task<XElement?> CallAsync(HttpClient http, string operation, KeyValuePair<string, string>[] fields)
-    {
-        return AwsFailures.Classify($"{Service}:{operation}", SendAsync, cancellation);
-
-        async Task<XElement?> SendAsync()
-        {
-            using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ApiVersion), .. fields]);
-            try
-            {
-                return await PostAsync(http, form, "Elastic Load Balancing", $"{operation}Result", cancellation);
-            }
-            catch (AmazonServiceException missing) when (missing.ErrorCode == "LoadBalancerNotFound")
-            {
-                return null;
-            }
-        }
-    }
+    private Task<XElement?> CallAsync(HttpClient http, string operation, KeyValuePair<string, string>[] fields) => AwsFailures.Classify(
+        $"{Api.Service}:{operation}",
+        () => Api.FindAsync(http, operation, fields, $"{operation}Result", notFound: ["LoadBalancerNotFound"], cancellation),
+        cancellation);
 }

@@ -1,5 +1,4 @@
 using System.Xml.Linq;
-using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Stack.Engines;
@@ -46,17 +45,9 @@ internal sealed class GitHubProviderCheck(
     public async Task<XElement?> FindAsync()
     {
         var arn = GitHubTrust.ProviderArn(settings.Infra);
-        using var http = createSignedClient("iam");
-        using var form = new FormUrlEncodedContent(
-            [new("Action", ApiAction), new("Version", "2010-05-08"), new("OpenIDConnectProviderArn", arn)]);
-        try
-        {
-            return await QueryCall.PostAsync(http, form, "IAM", $"{ApiAction}Result", cancellation);
-        }
-        catch (AmazonServiceException notFound) when (notFound.ErrorCode == "NoSuchEntity")
-        {
-            return null;
-        }
+        using var http = createSignedClient(QueryApi.Iam.Service);
+        return await QueryApi.Iam.FindAsync(
+            http, ApiAction, [new("OpenIDConnectProviderArn", arn)], $"{ApiAction}Result", notFound: ["NoSuchEntity"], cancellation);
     }
 
     private bool IsOurTag(XElement tag) =>

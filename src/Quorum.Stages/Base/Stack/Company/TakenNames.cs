@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Stack.Graph;
@@ -80,18 +79,11 @@ internal sealed class TakenNames(StackClients clients, QuorumSettings settings, 
 
     private async Task<bool> IsForeignTopicAsync(string name)
     {
-        using var http = clients.CreateSignedClient("sns");
-        using var form = new FormUrlEncodedContent(
-            [new("Action", "ListTagsForResource"), new("Version", "2010-03-31"), new("ResourceArn", settings.Infra.Arn("sns", name))]);
-        try
-        {
-            var response = await QueryCall.PostAsync(http, form, "SNS", "ListTagsForResourceResult", cancellation);
-            return !response.Descendants().Any(tag => IsOurTag(QueryCall.Text(tag, "Key"), QueryCall.Text(tag, "Value")));
-        }
-        catch (AmazonServiceException notFound) when (notFound.ErrorCode == "ResourceNotFound")
-        {
-            return false;
-        }
+        var arn = settings.Infra.Arn("sns", name);
+        using var http = clients.CreateSignedClient(QueryApi.Sns.Service);
+        var tags = await QueryApi.Sns.FindAsync(
+            http, "ListTagsForResource", [new("ResourceArn", arn)], "ListTagsForResourceResult", ["ResourceNotFound"], cancellation);
+        return tags is not null && !tags.Descendants().Any(tag => IsOurTag(QueryCall.Text(tag, "Key"), QueryCall.Text(tag, "Value")));
     }
 
     private bool IsOurTag(string? key, string? value) => key == ClusterTag && value == settings.ClusterName;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Xml.Linq;
 using Amazon.KeyManagementService;
-using Amazon.Runtime;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Stack.Graph;
 using static Quorum.Base.Clients.Aws.QueryCall;
@@ -128,20 +127,15 @@ internal sealed class Lookup(
 
         using var http = createSignedClient("route53");
         var path = $"2013-04-01/hostedzonesbyvpc?vpcid={Uri.EscapeDataString($"{vpcs[0].GetProperty("vpcId")}")}&vpcregion={region}";
-        var all = new List<XElement>();
-        for (var pageQuery = ""; pageQuery is not null;)
-        {
-            using var response = await http.GetAsync(path + pageQuery, cancellation);
-            var zones = await ReadAsync(response, "Route 53", "HostedZoneSummaries", cancellation);
-            all.AddRange(zones.Elements());
-            pageQuery = Text(zones.Parent, "NextToken") is { } token ? $"&nexttoken={Uri.EscapeDataString(token)}" : null;
-        }
+        var pages = await Pages.ReadAllAsync(ReadPageAsync, zones => Text(zones.Parent, "NextToken"));
+        var found = pages.Elements().FirstOrDefault(each => Text(each, "Name")?.TrimEnd('.') == zone.Text("name"));
+        if (Text(found, "HostedZoneId") is not { } id) return new([]);
 
-        if (Text(all.Find(each => Text(each, "Name")?.TrimEnd('.') == zone.Text("name")), "HostedZoneId") is not { } id) return new([]);
-
-        using var zoneResponse = await http.GetAsync($"2013-04-01/hostedzone/{id}", cancellation);
-        var comment = Text(Find(await ReadAsync(zoneResponse, "Route 53", "HostedZone", cancellation), "Config"), "Comment");
+        var comment = await new HostedZone(http, id, cancellation).CommentAsync();
         return new(comment == zone.Text("comment") ? [id] : []);
+
+        Task<XElement> ReadPageAsync(string? token) => HostedZone.GetAsync(
+            http, token is null ? path : $"{path}&nexttoken={Uri.EscapeDataString(token)}", "HostedZoneSummaries", cancellation);
     }
 
     /// <summary>
@@ -158,35 +152,21 @@ internal sealed class Lookup(
 
     private async Task<List<XElement>> QueryEc2Async(string action, params (string Name, string Value)[] filters)
     {
-        var fields = new Dictionary<string, string> { ["Action"] = action, ["Version"] = "2016-11-15" };
+        var fields = new Dictionary<string, string>();
         foreach (var (position, (name, value)) in filters.Index())
             (fields[$"Filter.{position + 1}.Name"], fields[$"Filter.{position + 1}.Value.1"]) = (name, value);
 
-        using var http = createSignedClient("ec2");
-        var items = new List<XElement>();
-        while (true)
-        {
-            using var form = new FormUrlEncodedContent(fields);
-            var response = await PostAsync(http, form, "EC2", $"{action}Response", cancellation);
-            items.AddRange(response.Elements().Elements());
-            if (Text(response, "nextToken") is not { } token) return items;
-
-            fields["NextToken"] = token;
-        }
+        using var http = createSignedClient(QueryApi.Ec2.Service);
+        var pages = await QueryApi.Ec2.PagesAsync(http, action, fields, $"{action}Response", cancellation);
+        return [.. pages.Elements().Elements()];
     }
 
     private async Task<IEnumerable<XElement>> FindBalancerResourceAsync(string kind, string field, string value)
     {
-        using var http = createSignedClient("elasticloadbalancing");
-        using var form = new FormUrlEncodedContent([new("Action", $"Describe{kind}s"), new("Version", "2015-12-01"), new(field, value)]);
-        try
-        {
-            return (await PostAsync(http, form, "Elastic Load Balancing", $"{kind}s", cancellation)).Elements();
-        }
-        catch (AmazonServiceException notFound) when (notFound.ErrorCode is "LoadBalancerNotFound" or "TargetGroupNotFound")
-        {
-            return [];
-        }
+        using var http = createSignedClient(QueryApi.LoadBalancing.Service);
+        var found = await QueryApi.LoadBalancing.FindAsync(
+            http, $"Describe{kind}s", [new(field, value)], $"{kind}s", ["LoadBalancerNotFound", "TargetGroupNotFound"], cancellation);
+        return found?.Elements() ?? [];
     }
 
     // EC2 continues to list a deleted resource and its tags for a while.
