@@ -18,10 +18,7 @@ internal static class ScheduledEvents
         IAmazonEC2 ec2, string cluster, CancellationToken cancellation)
     {
         // DescribeInstanceStatus has no filter by tag.
-        var running = await AwsFailures.Classify(
-            "ec2:DescribeInstances",
-            () => ec2.TaggedAsync(cluster, TaggedInstances.ClusterTag, [], ["running"], cancellation),
-            cancellation);
+        var running = await ec2.InstancesAsync(cluster, TaggedInstances.ClusterTag, [], ["running"], cancellation);
         var slotOf = running.Where(IsSlotOrBastion).ToDictionary(instance => instance.InstanceId, SlotOf);
 
         var events = new List<ScheduledEvent>();

@@ -27,6 +27,11 @@ internal static class TaggedInstances
         return found.FindAll(instance => instance.Tags.Value(tag) is not null && states.Contains(instance.State.Name.Value));
     }
 
+    /// <summary>Finds instances like <see cref="TaggedAsync"/>. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
+    public static Task<List<Instance>> InstancesAsync(
+        this IAmazonEC2 ec2, string cluster, string tag, List<string> values, List<string> states, CancellationToken cancellation) =>
+        AwsFailures.Classify("ec2:DescribeInstances", () => ec2.TaggedAsync(cluster, tag, values, states, cancellation), cancellation);
+
     /// <summary>Returns the instances of all pages of the response.</summary>
     public static async Task<List<Instance>> AllInstancesAsync(this IAmazonEC2 ec2, List<Filter> filters, CancellationToken cancellation)
     {

@@ -23,12 +23,8 @@ internal sealed class DisconnectedInstances(StageContext context)
         if (slotInstances.Count == 0) return [];
 
         context.Facts.Discard();
-        var alive = await AwsFailures.Classify(
-            "ec2:DescribeInstances",
-            () => context.Aws.Ec2.TaggedAsync(
-                context.Settings.ClusterName, TaggedInstances.SlotTag, [],
-                ["pending", "running", "stopping", "stopped"], cancellation),
-            cancellation);
+        var alive = await context.Aws.Ec2.InstancesAsync(
+            context.Settings.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running", "stopping", "stopped"], cancellation);
         var aliveIds = alive.Select(instance => instance.InstanceId);
         var dead = slotInstances.ExceptBy(aliveIds, instance => instance.Ec2InstanceId).ToList();
 

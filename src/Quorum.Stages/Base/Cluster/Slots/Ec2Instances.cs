@@ -66,8 +66,7 @@ internal sealed class Ec2Instances(IAmazonEC2 ec2, string cluster, IClock clock)
     /// <summary>Returns the bastion's instance if it is older than its launch template, and else null.</summary>
     internal async Task<string?> OldBastionAsync(CancellationToken cancellation)
     {
-        var bastions = await AwsFailures.Classify(
-            "ec2:DescribeInstances", () => ec2.TaggedAsync(cluster, RoleTag, ["bastion"], [Running], cancellation), cancellation);
+        var bastions = await ec2.InstancesAsync(cluster, RoleTag, ["bastion"], [Running], cancellation);
         if (bastions is not [var bastion] || From(bastion.Tags) is not { } from) return null;
 
         var template = (await AllTemplatesAsync(cancellation)).Find(each => each.LaunchTemplateId == from.Template);
@@ -85,8 +84,8 @@ internal sealed class Ec2Instances(IAmazonEC2 ec2, string cluster, IClock clock)
             page => page.NextToken);
     }
 
-    private Task<List<Instance>> OfSlotsAsync(List<string> states, CancellationToken cancellation) => AwsFailures.Classify(
-        "ec2:DescribeInstances", () => ec2.TaggedAsync(cluster, SlotTag, [], states, cancellation), cancellation);
+    private Task<List<Instance>> OfSlotsAsync(List<string> states, CancellationToken cancellation) =>
+        ec2.InstancesAsync(cluster, SlotTag, [], states, cancellation);
 
     private static LaunchVersion? From(List<Tag>? tags) =>
         tags.Value(TemplateTag) is { } template

@@ -61,11 +61,8 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
 
     private async Task<List<SlotOutputs>> FindSlotsAsync(CancellationToken cancellation)
     {
-        var instances = await AwsFailures.Classify(
-            "ec2:DescribeInstances",
-            () => context.Aws.Ec2.TaggedAsync(
-                infra.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running"], cancellation),
-            cancellation);
+        var instances = await context.Aws.Ec2.InstancesAsync(
+            infra.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running"], cancellation);
         var slotsWithInstance = instances.Select(instance => instance.Tags.Value(TaggedInstances.SlotTag));
         return [.. infra.Slots.ExceptBy(slotsWithInstance, slot => slot.Name)];
     }

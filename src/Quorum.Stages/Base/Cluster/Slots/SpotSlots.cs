@@ -34,8 +34,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal presentGoal)
         var cluster = presentGoal.ClusterName;
         using var http = aws.SigningClient(ScalingActivities.Service);
         var groups = await new SlotGroups(http).ReadAsync(cluster, cancellation);
-        var instances = await AwsFailures.Classify(
-            "ec2:DescribeInstances", () => aws.Ec2.TaggedAsync(cluster, SlotTag, [], ["pending", "running"], cancellation), cancellation);
+        var instances = await aws.Ec2.InstancesAsync(cluster, SlotTag, [], ["pending", "running"], cancellation);
 
         var bySlot = instances.OrderBy(instance => instance.LaunchTime).ToLookup(instance => instance.Tags.Value(SlotTag));
         var slots = groups
