@@ -102,15 +102,7 @@ internal sealed class Access : Part
         if (Config.PermissionsBoundary != "own") return Output.Create(Config.PermissionsBoundary);
 
         var document = Output.All(permissions).Apply(roles => BoundaryPolicy.Of(roles.SelectMany(role => role)));
-        var policy = new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
-        {
-            Name = Config.RoleName(name),
-            Path = IamPath,
-            Description = description,
-            Tags = Tags($"policy-{name}"),
-            PolicyDocument = document,
-        }, Child);
-        return policy.Arn;
+        return AddManagedPolicy(name, description, document).Arn;
     }
 
     private Role AddRole(
@@ -122,14 +114,7 @@ internal sealed class Access : Part
         params Statement[] alsoTrusted)
     {
         var trust = Allow(null, "sts:AssumeRole", []) with { Principal = ("Service", $"{service}.amazonaws.com") };
-        var args = new RoleArgs
-        {
-            Name = Config.RoleName(name),
-            Path = IamPath,
-            Description = description,
-            AssumeRolePolicy = Document([trust, .. alsoTrusted]),
-            Tags = Tags($"role-{name}"),
-        };
+        var args = RoleArgsOf(name, description, Output.Create(Document([trust, .. alsoTrusted])));
         if (boundary is not null) args.PermissionsBoundary = boundary;
 
         var role = new Role($"role-{name}", args, Child);

@@ -2,7 +2,6 @@ using System.Text;
 using Pulumi;
 using Pulumi.Aws.AutoScaling;
 using Pulumi.Aws.Ec2;
-using Pulumi.Aws.Ssm;
 using Quorum.Infra.Config;
 using Quorum.Infra.Sessions;
 
@@ -70,21 +69,7 @@ internal sealed class Bastion : Part
 
     private void AddDocuments()
     {
-        _ = new Document("smoke-document", new()
-        {
-            Name = SmokeDocument.Name(Config.ClusterName),
-            DocumentType = "Command",
-            DocumentFormat = "JSON",
-            Content = SmokeDocument.Content(Config),
-            Tags = Tags("smoke-document"),
-        }, Child);
-        _ = new Document("tunnel-document", new()
-        {
-            Name = TunnelDocument.Name(Config.ClusterName),
-            DocumentType = "Session",
-            DocumentFormat = "JSON",
-            Content = TunnelDocument.Content(Config),
-            Tags = Tags("tunnel-document"),
-        }, Child);
+        AddDocument("smoke-document", SmokeDocument.Name(Config.ClusterName), "Command", SmokeDocument.Content(Config));
+        AddDocument("tunnel-document", TunnelDocument.Name(Config.ClusterName), "Session", TunnelDocument.Content(Config));
     }
 }

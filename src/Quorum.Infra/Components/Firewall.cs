@@ -65,7 +65,7 @@ public sealed class Firewall : Part
         AllowBetween("balancer-readiness", balancer, Slots, ReadinessPort, "Health checks of the load balancer");
         AllowBetween("clients-balancer", Clients, balancer, HttpPort, "Elasticsearch HTTP from its clients");
         foreach (var cidr in Config.ClientCidrs)
-            AllowFrom(cidr, $"clients-{CidrSlug(cidr)}", balancer, HttpPort, "Clients in another VPC");
+            AddIngress($"clients-{CidrSlug(cidr)}", balancer, HttpPort, "Clients in another VPC", cidr);
 
         return balancer;
     }
@@ -82,7 +82,7 @@ public sealed class Firewall : Part
 
         AllowEgress("bastion-https", bastion, "Session Manager through NAT or endpoints");
         if (Config.BastionSshCidr.Length > 0)
-            AllowFrom(Config.BastionSshCidr, "bastion-ssh", bastion, SshPort, "SSH from the configured block");
+            AddIngress("bastion-ssh", bastion, SshPort, "SSH from the configured block", Config.BastionSshCidr);
 
         return bastion;
     }
@@ -113,7 +113,7 @@ public sealed class Firewall : Part
         AllowBetween("address-kibana", balancer, Kibana!, KibanaComponent.Port, "Kibana from its load balancer");
         AllowBetween("clients-address", Clients, balancer, HttpsPort, "Kibana HTTPS from the clients of the cluster");
         foreach (var cidr in Config.KibanaCidrs)
-            AllowFrom(cidr, $"kibana-{CidrSlug(cidr)}", balancer, HttpsPort, "People who use Kibana");
+            AddIngress($"kibana-{CidrSlug(cidr)}", balancer, HttpsPort, "People who use Kibana", cidr);
 
         return balancer;
     }
@@ -130,14 +130,14 @@ public sealed class Firewall : Part
         foreach (var block in blocks)
         {
             var name = $"endpoints-{CidrSlug(block)}";
-            AllowFrom(block, name, endpoints, HttpsPort, "AWS services from every workload of the VPC");
+            AddIngress(name, endpoints, HttpsPort, "AWS services from every workload of the VPC", block);
         }
 
         return endpoints;
     }
 
     private void AllowReindexSource(IPEndPoint source) =>
-        AllowEgress("slots-reindex", Slots, "The source of a reindex from remote", $"{source.Address}/32", source.Port);
+        AddEgress("slots-reindex", Slots, source.Port, "The source of a reindex from remote", $"{source.Address}/32");
 
     private static string CidrSlug(string cidr) => cidr.Replace('.', '-').Replace('/', '-');
 
@@ -152,33 +152,20 @@ public sealed class Firewall : Part
 
     private void AllowBetween(string name, SecurityGroup from, SecurityGroup to, int port, string description)
     {
-        _ = new SecurityGroupIngressRule($"{name}-in", new()
-        {
-            SecurityGroupId = to.Id,
-            ReferencedSecurityGroupId = from.Id,
-            IpProtocol = "tcp",
-            FromPort = port,
-            ToPort = port,
-            Description = description,
-            Tags = Tags($"{name}-in"),
-        }, Child);
-        _ = new SecurityGroupEgressRule($"{name}-out", new()
-        {
-            SecurityGroupId = from.Id,
-            ReferencedSecurityGroupId = to.Id,
-            IpProtocol = "tcp",
-            FromPort = port,
-            ToPort = port,
-            Description = description,
-            Tags = Tags($"{name}-out"),
-        }, Child);
+        AddIngress($"{name}-in", to, port, description, group: from.Id);
+        AddEgress($"{name}-out", from, port, description, group: to.Id);
     }
 
-    private void AllowFrom(string cidr, string name, SecurityGroup to, int port, string description) =>
+    private void AllowEgress(string name, SecurityGroup from, string description) =>
+        AddEgress(name, from, HttpsPort, description, cidr: "0.0.0.0/0");
+
+    private void AddIngress(
+        string name, SecurityGroup to, int port, string description, Input<string>? cidr = null, Input<string>? group = null) =>
         _ = new SecurityGroupIngressRule(name, new()
         {
             SecurityGroupId = to.Id,
             CidrIpv4 = cidr,
+            ReferencedSecurityGroupId = group,
             IpProtocol = "tcp",
             FromPort = port,
             ToPort = port,
@@ -186,12 +173,13 @@ public sealed class Firewall : Part
             Tags = Tags(name),
         }, Child);
 
-    private void AllowEgress(
-        string name, SecurityGroup from, string description, string cidr = "0.0.0.0/0", int port = HttpsPort) =>
+    private void AddEgress(
+        string name, SecurityGroup from, int port, string description, Input<string>? cidr = null, Input<string>? group = null) =>
         _ = new SecurityGroupEgressRule(name, new()
         {
             SecurityGroupId = from.Id,
             CidrIpv4 = cidr,
+            ReferencedSecurityGroupId = group,
             IpProtocol = "tcp",
             FromPort = port,
             ToPort = port,

@@ -110,15 +110,8 @@ internal sealed class GitHubTrust : Part
 
     private Role AddRole(string name, Output<string> trust, string description, int sessionSeconds)
     {
-        var args = new RoleArgs
-        {
-            Name = Config.RoleName(name),
-            Path = IamPath,
-            Description = description,
-            MaxSessionDuration = sessionSeconds,
-            AssumeRolePolicy = trust,
-            Tags = Tags($"role-{name}"),
-        };
+        var args = RoleArgsOf(name, description, trust);
+        args.MaxSessionDuration = sessionSeconds;
 
         // Give the workflows' roles a permissions boundary only if the team supplied one. The boundary that the stack creates allows only
         // what the nodes need, and would block the workflows.
@@ -152,14 +145,7 @@ internal sealed class GitHubTrust : Part
 
     private void AddManagedPolicy(string name, Role role, string description, Output<string> document)
     {
-        var policy = new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
-        {
-            Name = Config.RoleName(name),
-            Path = IamPath,
-            Description = description,
-            PolicyDocument = document,
-            Tags = Tags($"policy-{name}"),
-        }, Child);
+        var policy = AddManagedPolicy(name, description, document);
         _ = new RolePolicyAttachment($"policy-{name}-attached", new()
         {
             Role = role.Name,

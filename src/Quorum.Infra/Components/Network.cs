@@ -54,7 +54,7 @@ public sealed class Network : Part
     private void AddSubnetsAndRoutes()
     {
         var gateway = new InternetGateway("internet", new() { VpcId = Vpc.Id, Tags = Tags("internet") }, Child);
-        var publicTable = AddPublicRoutes(gateway);
+        var publicTable = AddRouteTable("public-routes", "public-default", gateway: gateway.Id);
 
         var plan = new AddressPlan(Config.VpcCidr);
         var privateTables = new List<RouteTable>();
@@ -69,7 +69,7 @@ public sealed class Network : Part
             var hasOwnNat = letter == formerZone?.Letter ? formerZone.HasNat : Config.NatGateways == "zone";
             if (nat is null || hasOwnNat) nat = AddNat(letter, publicSubnet, gateway);
 
-            var privateTable = AddPrivateRoutes(letter, nat);
+            var privateTable = AddRouteTable($"private-routes-{letter}", $"private-default-{letter}", nat: nat.Id);
             privateTables.Add(privateTable);
 
             var privateSubnet = AddSubnet($"private-{letter}", zone, plan.Private(rangeIndex), privateTable);
@@ -79,31 +79,19 @@ public sealed class Network : Part
         AddS3Endpoint(privateTables);
     }
 
-    private RouteTable AddPublicRoutes(InternetGateway gateway)
+    /// <summary>Adds a route table whose default route leads to either an internet gateway or a NAT gateway.</summary>
+    private RouteTable AddRouteTable(string name, string routeName, Input<string>? gateway = null, Input<string>? nat = null)
     {
-        var table = AddRouteTable("public-routes");
-        _ = new Route("public-default", new()
+        var table = new RouteTable(name, new() { VpcId = Vpc.Id, Tags = Tags(name) }, Child);
+        _ = new Route(routeName, new()
         {
             RouteTableId = table.Id,
             DestinationCidrBlock = "0.0.0.0/0",
-            GatewayId = gateway.Id,
+            GatewayId = gateway,
+            NatGatewayId = nat,
         }, Child);
         return table;
     }
-
-    private RouteTable AddPrivateRoutes(string letter, NatGateway nat)
-    {
-        var table = AddRouteTable($"private-routes-{letter}");
-        _ = new Route($"private-default-{letter}", new()
-        {
-            RouteTableId = table.Id,
-            DestinationCidrBlock = "0.0.0.0/0",
-            NatGatewayId = nat.Id,
-        }, Child);
-        return table;
-    }
-
-    private RouteTable AddRouteTable(string name) => new(name, new() { VpcId = Vpc.Id, Tags = Tags(name) }, Child);
 
     private void AddS3Endpoint(List<RouteTable> tables) => _ = new VpcEndpoint("endpoint-s3", new()
     {

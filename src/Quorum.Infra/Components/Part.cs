@@ -55,6 +55,36 @@ public abstract class Part : ComponentResource
     private protected void AddPolicy(string name, Role role, Output<string> document) =>
         _ = new RolePolicy($"policy-{name}", new() { Name = name, Role = role.Name, Policy = document }, Child);
 
+    private protected Pulumi.Aws.Iam.Policy AddManagedPolicy(string name, string description, Output<string> document) =>
+        new($"policy-{name}", new()
+        {
+            Name = Config.RoleName(name),
+            Path = IamPath,
+            Description = description,
+            PolicyDocument = document,
+            Tags = Tags($"policy-{name}"),
+        }, Child);
+
+    private protected RoleArgs RoleArgsOf(string name, string description, Output<string> trust) => new()
+    {
+        Name = Config.RoleName(name),
+        Path = IamPath,
+        Description = description,
+        AssumeRolePolicy = trust,
+        Tags = Tags($"role-{name}"),
+    };
+
+    /// <summary>Adds an SSM document.</summary>
+    private protected void AddDocument(string resource, string name, string type, string content) =>
+        _ = new Pulumi.Aws.Ssm.Document(resource, new()
+        {
+            Name = name,
+            DocumentType = type,
+            DocumentFormat = "JSON",
+            Content = content,
+            Tags = Tags(resource),
+        }, Child);
+
     /// <summary>Returns launch template arguments for an instance with an encrypted root volume and IMDSv2 required.</summary>
     /// <param name="hops">The hop limit of the instance metadata service. A container needs 2.</param>
     /// <param name="key">The root volume's KMS key, or null for the account's default key.</param>

@@ -1,5 +1,4 @@
 using Pulumi;
-using Pulumi.Aws.Ssm;
 using Quorum.Infra.Components;
 using Quorum.Infra.Config;
 using Quorum.Infra.Sessions;
@@ -20,16 +19,7 @@ internal sealed class KibanaComponent : Part
         : base("Kibana", Name, config, parent)
     {
         if (config.Bastion)
-        {
-            _ = new Document("kibana-document", new()
-            {
-                Name = TunnelDocument.KibanaName(config.ClusterName),
-                DocumentType = "Session",
-                DocumentFormat = "JSON",
-                Content = TunnelDocument.KibanaContent(config),
-                Tags = Tags("kibana-document"),
-            }, Child);
-        }
+            AddDocument("kibana-document", TunnelDocument.KibanaName(config.ClusterName), "Session", TunnelDocument.KibanaContent(config));
 
         var subnets = network.PrivateSubnets.Select(subnet => subnet.Id);
         Outputs = Output.All(subnets.Prepend(firewall.Kibana!.Id).Prepend(access.KibanaRole!.Arn))

@@ -24,6 +24,7 @@ internal static class SsmParameters
     }
 
     /// <param name="name">The parameter name. Append <c>:N</c> to read version N.</param>
+    /// <param name="decrypts">Null leaves the option out of the request, which then equals other reads of the same parameter.</param>
     /// <returns>Null if the parameter or the version does not exist.</returns>
     public static async Task<Parameter?> FindAsync(
         this IAmazonSimpleSystemsManagement ssm, string name, CancellationToken cancellation, bool? decrypts = null)
