@@ -48,7 +48,7 @@ internal sealed class Observability : Part
         new("rejected", "RejectedRequests", Limit: 0, ReportPeriod, Periods: 3),
         new("restarts", "TaskStarts", Limit: 2, QuarterHour, Periods: 1, "Sum"),
         // This metric is the number of days until the certificate expires, so the alarm fires below the limit.
-        new("certificate", "CertificateDays", Limit: 30, Hour, Periods: 1, "Minimum"),
+        new("certificate", "CertificateDays", Limit: 30, Hour, Periods: 1, "Minimum", IsFloor: true),
     ];
 
     private static readonly WatchedMetric[] ClusterMetrics =
@@ -145,43 +145,24 @@ internal sealed class Observability : Part
     }
 
     // The test alarm watches a metric that is never published. After a test, CloudWatch finds no breach and resets the alarm.
-    private void AddTestAlarm() => Alarm(TestAlarmKind, slot: null, periods: 1, new()
+    private void AddTestAlarm()
     {
-        Namespace = $"{MetricNamespace}/Test",
-        MetricName = "NeverReported",
-        Statistic = "Maximum",
-        Period = Minute,
-        ComparisonOperator = "GreaterThanThreshold",
-        Threshold = 0,
-        TreatMissingData = "notBreaching",
-    });
+        var never = new WatchedMetric(TestAlarmKind, "NeverReported", Limit: 0, Minute, Periods: 1, MissingData: "notBreaching");
+        Alarm(never, slot: null, $"{MetricNamespace}/Test", dimensions: null);
+    }
 
-    private void WatchInstance(Slot slot) => Alarm("down", slot.Spec.Name, SlotDownMinutes, new()
+    private void WatchInstance(Slot slot)
     {
-        Namespace = "AWS/AutoScaling",
-        MetricName = "GroupInServiceInstances",
-        Dimensions = GroupDimension(slot),
-        Statistic = "Minimum",
-        Period = Minute,
-        ComparisonOperator = "LessThanThreshold",
-        Threshold = 1,
-        TreatMissingData = "breaching",
-    });
+        var instances = new WatchedMetric("down", "GroupInServiceInstances", Limit: 1, Minute, SlotDownMinutes, "Minimum", IsFloor: true);
+        Alarm(instances, slot.Spec.Name, "AWS/AutoScaling", GroupDimension(slot));
+    }
 
     private void WatchCpu(Slot slot)
     {
         var isDedicatedMaster = slot.Spec is { MasterEligible: true, HoldsData: false };
-        Alarm("processor", slot.Spec.Name, HighCpuPeriods, new()
-        {
-            Namespace = "AWS/EC2",
-            MetricName = "CPUUtilization",
-            Dimensions = GroupDimension(slot),
-            Statistic = "Average",
-            Period = QuarterHour,
-            ComparisonOperator = "GreaterThanThreshold",
-            Threshold = isDedicatedMaster ? HighMasterCpuPercent : HighCpuPercent,
-            TreatMissingData = TreatAsMissing,
-        });
+        var limit = isDedicatedMaster ? HighMasterCpuPercent : HighCpuPercent;
+        var load = new WatchedMetric("processor", "CPUUtilization", limit, QuarterHour, HighCpuPeriods, "Average", TreatAsMissing);
+        Alarm(load, slot.Spec.Name, "AWS/EC2", GroupDimension(slot));
     }
 
     private void WatchCredits(Slot slot)
@@ -189,17 +170,9 @@ internal sealed class Observability : Part
         var shape = InstanceTypes.Find(slot.Spec.InstanceType);
         if (shape is not { Burstable: true }) return;
 
-        Alarm("credits", slot.Spec.Name, CreditPeriods, new()
-        {
-            Namespace = "AWS/EC2",
-            MetricName = "CPUSurplusCreditBalance",
-            Dimensions = GroupDimension(slot),
-            Statistic = "Minimum",
-            Period = ReportPeriod,
-            ComparisonOperator = "GreaterThanThreshold",
-            Threshold = SurplusCreditsPerCpu * shape.VirtualCpus,
-            TreatMissingData = TreatAsMissing,
-        });
+        var limit = SurplusCreditsPerCpu * shape.VirtualCpus;
+        var owed = new WatchedMetric("credits", "CPUSurplusCreditBalance", limit, ReportPeriod, CreditPeriods, "Minimum", TreatAsMissing);
+        Alarm(owed, slot.Spec.Name, "AWS/EC2", GroupDimension(slot));
     }
 
     private static Dictionary<string, string> GroupDimension(Slot slot) =>
@@ -207,21 +180,12 @@ internal sealed class Observability : Part
 
     // ECS publishes a service's CPU metric only while a task runs, so missing data means that Kibana is down. This works without Container
     // Insights.
-    private void WatchKibana() => Alarm(KibanaComponent.Name, null, KibanaDownPeriods, new()
+    private void WatchKibana()
     {
-        Namespace = "AWS/ECS",
-        MetricName = "CPUUtilization",
-        Dimensions = new Dictionary<string, string>
-        {
-            ["ClusterName"] = Config.ClusterName,
-            ["ServiceName"] = KibanaComponent.Name,
-        },
-        Statistic = "SampleCount",
-        Period = ReportPeriod,
-        ComparisonOperator = "LessThanThreshold",
-        Threshold = 1,
-        TreatMissingData = "breaching",
-    });
+        var samples = new WatchedMetric(
+            KibanaComponent.Name, "CPUUtilization", Limit: 1, ReportPeriod, KibanaDownPeriods, "SampleCount", IsFloor: true);
+        Alarm(samples, slot: null, "AWS/ECS", new() { ["ClusterName"] = Config.ClusterName, ["ServiceName"] = KibanaComponent.Name });
+    }
 
     /// <summary>
     /// Lowers the certificate alarm's threshold for a team's own certificate, which may be valid for only 30 days in total.
@@ -235,32 +199,34 @@ internal sealed class Observability : Part
         var dimensions = new Dictionary<string, string> { ["Cluster"] = Config.ClusterName };
         if (slot is not null) dimensions["Slot"] = slot;
 
-        Alarm(watched.Name, slot, watched.Periods, new()
-        {
-            Namespace = MetricNamespace,
-            MetricName = watched.Metric,
-            Dimensions = dimensions,
-            Statistic = watched.Statistic,
-            Period = watched.PeriodSeconds,
-            Threshold = watched.Limit,
-            TreatMissingData = watched.MissingData,
-            ComparisonOperator = watched.Metric == "CertificateDays" ? "LessThanThreshold" : "GreaterThanThreshold",
-        });
+        Alarm(watched, slot, MetricNamespace, dimensions);
     }
 
-    private void Alarm(string kind, string? slot, int periods, MetricAlarmArgs args)
+    private void Alarm(WatchedMetric watched, string? slot, string metricNamespace, Dictionary<string, string>? dimensions)
     {
-        var name = slot is null ? kind : $"{slot}/{kind}";
-        args.Name = $"{Config.ClusterName}/{name}";
-        args.AlarmDescription = AlarmText.Describe(kind, slot, Config);
-        args.EvaluationPeriods = periods;
+        var name = slot is null ? watched.Name : $"{slot}/{watched.Name}";
+        var args = new MetricAlarmArgs
+        {
+            Name = $"{Config.ClusterName}/{name}",
+            AlarmDescription = AlarmText.Describe(watched.Name, slot, Config),
+            Namespace = metricNamespace,
+            MetricName = watched.Metric,
+            Statistic = watched.Statistic,
+            Period = watched.PeriodSeconds,
+            EvaluationPeriods = watched.Periods,
+            Threshold = watched.Limit,
+            TreatMissingData = watched.MissingData,
+            ComparisonOperator = watched.IsFloor ? "LessThanThreshold" : "GreaterThanThreshold",
+        };
+        if (dimensions is not null) args.Dimensions = dimensions;
+
         var topics = AlarmTopic.NotifiedTopics(Config).ToArray();
         if (topics.Length > 0)
         {
             args.AlarmActions = [.. topics];
 
             // The test alarm sends no OK notification, so that each action in its history corresponds to one test.
-            if (kind != TestAlarmKind) args.OkActions = [.. topics];
+            if (watched.Name != TestAlarmKind) args.OkActions = [.. topics];
         }
 
         args.Tags = Tags(name);
@@ -268,10 +234,11 @@ internal sealed class Observability : Part
         _ = new MetricAlarm($"alarm-{name.Replace('/', '-')}", args, options);
     }
 
-    /// <summary>A metric that the slots report, and the condition on which its alarm fires.</summary>
+    /// <summary>A metric, and the condition on which its alarm fires.</summary>
     /// <param name="PeriodSeconds">The length of one period.</param>
     /// <param name="Periods">How many periods in a row must be over the limit.</param>
     /// <param name="MissingData">How CloudWatch treats missing data.</param>
+    /// <param name="IsFloor">The alarm fires below the limit instead.</param>
     private sealed record WatchedMetric(
         string Name,
         string Metric,
@@ -279,5 +246,6 @@ internal sealed class Observability : Part
         int PeriodSeconds,
         int Periods,
         string Statistic = "Maximum",
-        string MissingData = "breaching");
+        string MissingData = "breaching",
+        bool IsFloor = false);
 }
