@@ -33,12 +33,6 @@ internal sealed partial class AwsClients : IDisposable
     private readonly AwsRateLimiter _rateLimiter;
     private readonly KnownParameters _parameters;
     private readonly QuorumSettings _settings;
-    private IAmazonECS? _ecs;
-    private IAmazonECR? _ecr;
-    private IAmazonEC2? _ec2;
-    private IAmazonSimpleSystemsManagement? _ssm;
-    private IAmazonSecurityTokenService? _sts;
-    private IAmazonCloudWatchLogs? _logs;
     private IAmazonS3? _s3;
     private IAmazonKeyManagementService? _kms;
 
@@ -67,20 +61,20 @@ internal sealed partial class AwsClients : IDisposable
     /// <summary>Checks the cluster's lock before each change. It is set only while a run holds the lock.</summary>
     internal CallPermit? GetLockCheck { get; set; }
 
-    public IAmazonECS Ecs => GetOrCreate(ref _ecs, () => new EcsClient(ConfigureWithLockCheck(new AmazonECSConfig()), this));
+    public IAmazonECS Ecs => GetOrCreate(ref field, () => new EcsClient(ConfigureWithLockCheck(new AmazonECSConfig()), this));
 
-    public IAmazonECR Ecr => GetOrCreate(ref _ecr, () => new EcrClient(Configure(new AmazonECRConfig()), this, Facts));
+    public IAmazonECR Ecr => GetOrCreate(ref field, () => new EcrClient(Configure(new AmazonECRConfig()), this, Facts));
 
-    public IAmazonEC2 Ec2 => GetOrCreate(ref _ec2, () => new Ec2Client(ConfigureWithLockCheck(new AmazonEC2Config()), this));
+    public IAmazonEC2 Ec2 => GetOrCreate(ref field, () => new Ec2Client(ConfigureWithLockCheck(new AmazonEC2Config()), this));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        GetOrCreate(ref _ssm, () => new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig()), this, NewTags(), Facts));
+        GetOrCreate(ref field, () => new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig()), this, NewTags(), Facts));
 
     public IAmazonSecurityTokenService Sts =>
-        GetOrCreate(ref _sts, () => new StsClient(Configure(new AmazonSecurityTokenServiceConfig()), this));
+        GetOrCreate(ref field, () => new StsClient(Configure(new AmazonSecurityTokenServiceConfig()), this));
 
     public IAmazonCloudWatchLogs Logs =>
-        GetOrCreate(ref _logs, () => new LogsClient(Configure(new AmazonCloudWatchLogsConfig()), _rateLimiter));
+        GetOrCreate(ref field, () => new LogsClient(Configure(new AmazonCloudWatchLogsConfig()), _rateLimiter));
 
     internal IAmazonS3 S3() =>
         GetOrCreate(ref _s3, () => new S3Client(Configure(new AmazonS3Config { ForcePathStyle = UsesCustomEndpoint }), _rateLimiter));

@@ -137,18 +137,12 @@ internal sealed class ElasticsearchTransport(
                 HttpRequestError.ConfigurationLimitExceeded => ElasticsearchException.TypeTooLarge,
                 _ => ElasticsearchException.TypeNoAnswer,
             };
-            throw new ElasticsearchException(call.Name, node, null, type, Innermost(e), e);
+            throw new ElasticsearchException(call.Name, node, null, type, e.GetBaseException().Message, e);
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {
-            throw new ElasticsearchException(call.Name, node, null, ElasticsearchException.TypeNoAnswer, Innermost(e), e);
+            throw new ElasticsearchException(call.Name, node, null, ElasticsearchException.TypeNoAnswer, e.GetBaseException().Message, e);
         }
-    }
-
-    private static string Innermost(Exception e)
-    {
-        while (e.InnerException is { } inner) e = inner;
-        return e.Message;
     }
 }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Running;
 using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
 
@@ -114,17 +115,8 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     // Start each journal entry with a line break. If a killed run wrote only half an entry, the next entry still gets its own line.
     private static string FormatEntry(JournalLine line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";
 
-    private static JournalLine? ParseEntry(string text)
-    {
-        try
-        {
-            return text.Length == 0 ? null : JsonSerializer.Deserialize<JournalLine>(text, JsonFormats.Strict);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    private static JournalLine? ParseEntry(string text) =>
+        text.Length == 0 ? null : RecordStore.Parse<JournalLine>(text, JsonFormats.Strict);
 
     private sealed record JournalLine(PendingOperation Operation, bool? Succeeded);
 }

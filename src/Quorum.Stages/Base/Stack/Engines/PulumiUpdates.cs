@@ -68,13 +68,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
         _ => $"{operation}".ToLowerInvariant(),
     };
 
-    private static string SourceName(string? urn)
-    {
-        if (string.IsNullOrEmpty(urn)) return "pulumi";
-
-        var lastSeparator = urn.LastIndexOf("::", StringComparison.Ordinal);
-        return urn[(lastSeparator + 2)..];
-    }
+    private static string SourceName(string? urn) => string.IsNullOrEmpty(urn) ? "pulumi" : urn.Split("::")[^1];
 
     private static string Name(StepEventMetadata step) => new PlannedStep(step.Urn, step.Type, step.Op).Name;
 }
