@@ -15,28 +15,13 @@ internal static class EcsReading
     {
         if (service is not { Status: "ACTIVE" }) return SlotService.Absent with { InstanceReady = instanceReady };
         var deployment = service.Deployments?.Find(each => each.Status == "PRIMARY");
-        EcsTask? newest = null, lastStop = null, lastKilled = null, lastFailure = null;
-        var (live, failed) = (0, deployment?.FailedTasks ?? 0);
-        var ended = 0;
-        foreach (var task in tasks)
-        {
-            if (task.LastStatus != "STOPPED")
-            {
-                live++;
-                if (newest is null || task.CreatedAt > newest.CreatedAt) newest = task;
-                continue;
-            }
-            if (IsDeliberate(task))
-            {
-                if (lastStop is null || task.StoppedAt > lastStop.StoppedAt) lastStop = task;
-                if (Container(task)?.ExitCode == StopView.Killed && (lastKilled is null || task.StoppedAt > lastKilled.StoppedAt))
-                    lastKilled = task;
-                continue;
-            }
-            if (lastFailure is null || task.StoppedAt > lastFailure.StoppedAt) lastFailure = task;
-            // ECS counts a container that starts and exits only when its health check failed. Count it anyway: it may be a crash loop.
-            if (task.TaskDefinitionArn == service.TaskDefinition && task.CreatedAt >= deployment?.CreatedAt) ended++;
-        }
+        var live = tasks.Where(task => task.LastStatus != "STOPPED").ToList();
+        var stopped = tasks.Where(task => task.LastStatus == "STOPPED");
+        var stops = stopped.Where(IsDeliberate).ToList();
+        var failures = stopped.Where(task => !IsDeliberate(task)).ToList();
+
+        // ECS counts a container that starts and exits only when its health check failed. Count it anyway: it may be a crash loop.
+        var ended = failures.Count(task => task.TaskDefinitionArn == service.TaskDefinition && task.CreatedAt >= deployment?.CreatedAt);
         return new SlotService
         {
             Exists = true,
@@ -51,12 +36,12 @@ internal static class EcsReading
                 _ => RolloutState.InProgress,
             },
             DeploymentStarted = Time(deployment?.CreatedAt) ?? DateTimeOffset.MinValue,
-            FailedTasks = Math.Max(failed, ended),
-            LiveTasks = live,
-            Task = newest is null ? null : View(newest),
-            LastStop = lastStop is null ? null : Ended(lastStop),
-            LastKilled = lastKilled is null ? null : Ended(lastKilled),
-            LastFailure = lastFailure is null ? null : Ended(lastFailure),
+            FailedTasks = Math.Max(deployment?.FailedTasks ?? 0, ended),
+            LiveTasks = live.Count,
+            Task = Latest(live, task => task.CreatedAt) is { } newest ? View(newest) : null,
+            LastStop = LastEnded(stops),
+            LastKilled = LastEnded(stops.Where(task => Container(task)?.ExitCode == StopView.Killed)),
+            LastFailure = LastEnded(failures),
             InstanceReady = instanceReady,
         };
     }
@@ -77,6 +62,12 @@ internal static class EcsReading
         task.HealthStatus?.Value switch { "HEALTHY" => TaskHealth.Healthy, "UNHEALTHY" => TaskHealth.Unhealthy, _ => TaskHealth.Unknown },
         Time(task.StartedAt),
         Time(task.StoppingAt));
+
+    private static EcsTask? Latest(IEnumerable<EcsTask> tasks, Func<EcsTask, DateTime?> timeOf) =>
+        tasks.Aggregate((EcsTask?)null, (latest, task) => latest is null || timeOf(task) > timeOf(latest) ? task : latest);
+
+    private static StopView? LastEnded(IEnumerable<EcsTask> tasks) =>
+        Latest(tasks, task => task.StoppedAt) is { } last ? Ended(last) : null;
 
     private static StopView Ended(EcsTask task)
     {
