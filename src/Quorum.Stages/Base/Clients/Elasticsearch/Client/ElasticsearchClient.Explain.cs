@@ -13,7 +13,7 @@ internal sealed partial class ElasticsearchClient
     {
         var explanation = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
         var canAllocate = $"{explanation["can_allocate"]}";
-        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
+        var nodes = DecisionsOf(explanation);
 
         // The node that comes closest to taking the copy shows the cause.
         var bestNodeRefusals = nodes.Select(RefusalsOf).Where(refusals => refusals is not []).MinBy(refusals => refusals.Max(Rank));
@@ -41,12 +41,23 @@ internal sealed partial class ElasticsearchClient
         if ($"{explanation["current_state"]}" != "unassigned") return [];
 
         var nodes =
-            from node in explanation["node_allocation_decisions"] as JsonArray ?? []
+            from node in DecisionsOf(explanation)
             let refusals = RefusalsOf(node).Select(each => (Decider: $"{each["decider"]}", $"{each["explanation"]}"))
             let isThrottled = $"{node["node_decision"]}" == "throttled"
             select new NodeDecision($"{node["node_name"]}", isThrottled, refusals.DistinctBy(each => each.Decider).ToDictionary());
         return [.. nodes];
     }
+
+    /// <param name="currentNode">Selects the copy on this node.</param>
+    private Task<JsonObject> ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation, string? currentNode = null)
+    {
+        var body = new JsonObject { ["index"] = index, ["shard"] = shard, ["primary"] = primary };
+        if (currentNode is not null) body["current_node"] = currentNode;
+        var call = new ElasticsearchCall(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(body) };
+        return SendAsync<JsonObject>(call, cancellation);
+    }
+
+    private static JsonArray DecisionsOf(JsonObject explanation) => explanation["node_allocation_decisions"] as JsonArray ?? [];
 
     private static List<JsonNode> RefusalsOf(JsonNode? node) =>
         [.. (node?["deciders"] as JsonArray ?? []).OfType<JsonNode>().Where(each => $"{each["decision"]}" == "NO")];

@@ -60,22 +60,12 @@ internal sealed partial class ElasticsearchClient
     public async Task<string> WhyStuckAsync(
         string index, int shard, bool primary, string node, CancellationToken cancellation)
     {
-        var copy = new JsonObject
-        {
-            ["index"] = index,
-            ["shard"] = shard,
-            ["primary"] = primary,
-            ["current_node"] = node,
-        };
-        var call = new ElasticsearchCall(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(copy) };
-        var explanation = await SendAsync<WireExplanation>(call, cancellation);
-
-        var reasons = from target in explanation.NodeAllocationDecisions ?? []
-                      from decider in target.Deciders ?? []
-                      where decider.Decision == "NO"
-                      group $"cannot move to {target.NodeName}: {decider.Explanation}" by decider.Decider into kind
+        var explanation = await ExplainAsync(index, shard, primary, cancellation, currentNode: node);
+        var reasons = from target in DecisionsOf(explanation)
+                      from refusal in RefusalsOf(target)
+                      group $"cannot move to {target["node_name"]}: {refusal["explanation"]}" by $"{refusal["decider"]}" into kind
                       select kind.First();
-        return string.Join("; ", reasons.DefaultIfEmpty(explanation.MoveExplanation ?? "Elasticsearch gives no reason"));
+        return string.Join("; ", reasons.DefaultIfEmpty($"{explanation["move_explanation"] ?? "Elasticsearch gives no reason"}"));
     }
 
     private async Task WriteExclusionsAsync(Func<Exclusions, List<Dictionary<string, string?>>> writesOf, CancellationToken cancellation)
@@ -102,11 +92,4 @@ internal sealed partial class ElasticsearchClient
     }
 
     private sealed record WireSize(string Index, int Shard, long? Store = null);
-
-    private sealed record WireExplanation(
-        string? MoveExplanation = null, List<WireTarget>? NodeAllocationDecisions = null);
-
-    private sealed record WireTarget(string NodeName, List<WireDecider>? Deciders = null);
-
-    private sealed record WireDecider(string Decider, string Decision, string Explanation);
 }

@@ -141,21 +141,10 @@ internal sealed partial class ElasticsearchClient
     public async Task<string> WhyUnassignedAsync(ShardCopy copy, CancellationToken cancellation)
     {
         var explanation = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
-        var refusals = from node in explanation["node_allocation_decisions"] as JsonArray ?? []
-                       from decider in node["deciders"] as JsonArray ?? []
-                       where $"{decider["decision"]}" == "NO" && $"{decider["decider"]}" != "restore_in_progress"
-                       select decider["explanation"];
-        var reason = refusals.FirstOrDefault() ?? explanation["unassigned_info"]?["details"] ?? explanation["allocate_explanation"];
+        var refusal = DecisionsOf(explanation).SelectMany(RefusalsOf).FirstOrDefault(each => $"{each["decider"]}" != "restore_in_progress");
+        var reason = refusal?["explanation"] ?? explanation["unassigned_info"]?["details"] ?? explanation["allocate_explanation"];
         return $"{reason}".Split('\n')[0];
     }
-
-    private Task<JsonObject> ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation)
-    {
-        var body = new JsonObject { ["index"] = index, ["shard"] = shard, ["primary"] = primary };
-        var call = new ElasticsearchCall(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(body) };
-        return SendAsync<JsonObject>(call, cancellation);
-    }
-
 
     private sealed record WireName(string Name);
 }

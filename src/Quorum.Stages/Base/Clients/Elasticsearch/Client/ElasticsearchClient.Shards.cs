@@ -38,8 +38,7 @@ internal sealed partial class ElasticsearchClient
     /// <returns>The name of a node that has a readable copy of the shard, or null if there is none.</returns>
     private static string? NodeWithReadableCopy(JsonObject explanation)
     {
-        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
-        var holder = nodes.FirstOrDefault(node => IsReadableCopy(node!["store"]));
+        var holder = DecisionsOf(explanation).FirstOrDefault(node => IsReadableCopy(node!["store"]));
         return holder?["node_name"]?.ToString();
     }
 
