@@ -62,7 +62,7 @@ internal sealed record BastionCall(
         payload["node"] = first.Node;
         payload["seconds"] = (int)options.CurlTimeout.TotalSeconds;
 
-        return CurlScript.Pack(Encoding.UTF8.GetBytes(payload.ToJsonString()));
+        return Gzip.Pack(Encoding.UTF8.GetBytes(payload.ToJsonString()));
     }
 
     private static string Describe(IReadOnlyList<BastionRequest> requests)

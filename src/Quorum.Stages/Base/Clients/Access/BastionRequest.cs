@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Foundation;
 
 namespace Quorum.Base.Clients.Access;
 
@@ -61,7 +62,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
         var type = "";
         if (request.Content is not null)
         {
-            body = CurlScript.Pack(await request.Content.ReadAsByteArrayAsync(cancellation));
+            body = Gzip.Pack(await request.Content.ReadAsByteArrayAsync(cancellation));
             type = request.Content.Headers.ContentType?.ToString() ?? "application/json";
         }
 

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Quorum.Base.Clients.Elasticsearch;
+using Quorum.Foundation;
 
 namespace Quorum.Base.Clients.Access;
 
@@ -8,7 +9,7 @@ namespace Quorum.Base.Clients.Access;
 /// </summary>
 internal sealed class Compression : DelegatingHandler
 {
-    private const string Gzip = "gzip";
+    private const string GzipEncoding = "gzip";
     private const int MinBytesToCompress = 16 * 1024;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -16,11 +17,11 @@ internal sealed class Compression : DelegatingHandler
         // Requests that a user sends with the Curl target pass through unchanged.
         if (!request.Options.TryGetValue(RunCommandState.Call, out var call)) return await base.SendAsync(request, cancellationToken);
 
-        if (request.Headers.AcceptEncoding.Count == 0) request.Headers.AcceptEncoding.Add(new(Gzip));
+        if (request.Headers.AcceptEncoding.Count == 0) request.Headers.AcceptEncoding.Add(new(GzipEncoding));
         if (call is { Body: { Length: > MinBytesToCompress } body, Secret: null }) request.Content = Compress(body, call.ContentType);
 
         var response = await base.SendAsync(request, cancellationToken);
-        if (!response.Content.Headers.ContentEncoding.Contains(Gzip)) return response;
+        if (!response.Content.Headers.ContentEncoding.Contains(GzipEncoding)) return response;
 
         var packed = await response.Content.ReadAsStreamAsync(cancellationToken);
         var type = response.Content.Headers.ContentType;
@@ -28,11 +29,6 @@ internal sealed class Compression : DelegatingHandler
         return response;
     }
 
-    private static ByteArrayContent Compress(byte[] body, string type)
-    {
-        using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal)) gzip.Write(body);
-
-        return new(packed.ToArray()) { Headers = { ContentType = new(type), ContentEncoding = { Gzip } } };
-    }
+    private static ByteArrayContent Compress(byte[] body, string type) =>
+        new(Gzip.Compress(body, CompressionLevel.Optimal)) { Headers = { ContentType = new(type), ContentEncoding = { GzipEncoding } } };
 }

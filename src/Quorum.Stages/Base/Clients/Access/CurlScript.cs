@@ -1,5 +1,3 @@
-using System.IO.Compression;
-
 namespace Quorum.Base.Clients.Access;
 
 /// <summary>
@@ -33,14 +31,6 @@ internal static class CurlScript
         // With these exit codes curl sent no request; with any other it may have.
         output.CurlExit is 6 or 7 or 35 or 51 or 58 or 60 or 77 ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded,
         $"curl on the bastion exited with code {output.CurlExit}: {output.Error}");
-
-    /// <summary>Compresses the body with gzip and encodes it as base64.</summary>
-    internal static string Pack(byte[] body)
-    {
-        using var packed = new MemoryStream();
-        using (var zip = new GZipStream(packed, CompressionLevel.SmallestSize)) zip.Write(body);
-        return Convert.ToBase64String(packed.ToArray());
-    }
 }
 
 /// <summary>The parsed output of the bastion's script.</summary>

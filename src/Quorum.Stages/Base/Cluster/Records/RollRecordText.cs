@@ -64,7 +64,7 @@ internal static class RollRecordText
                 && arn.Split(':')[^1] is var number && number.All(char.IsAsciiDigit) ? number : arn;
         }
         var json = JsonSerializer.Serialize(wire, RollJson.Default.Wire);
-        return json.Length <= MaxLength ? json : Pack(json);
+        return json.Length <= MaxLength ? json : Gzip.Pack(Encoding.UTF8.GetBytes(json));
     }
 
     /// <summary>Null when it cannot be read: the roll then starts again from the cluster's present state.</summary>
@@ -121,13 +121,6 @@ internal static class RollRecordText
         if (text is null) return [];
         var bySlot = text.Split(' ').Select(pair => pair.Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[^1]);
         return [.. goal.Slots.Select(slot => bySlot.GetValueOrDefault(slot.Name))];
-    }
-
-    private static string Pack(string json)
-    {
-        using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.SmallestSize)) gzip.Write(Encoding.UTF8.GetBytes(json));
-        return Convert.ToBase64String(packed.ToArray());
     }
 
     private static string Unpack(string text)

@@ -5,6 +5,7 @@ using Quorum.Base.Cluster.Security;
 using Quorum.Base.Input.Settings;
 using Quorum.Base.Input.Text;
 using Quorum.Features.Images.Config;
+using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations.Deploying;
 
@@ -38,7 +39,7 @@ internal static class DeclarationsReader
     private static string? WhyTooLargeForRunCommand(Definition definition)
     {
         var body = Encoding.UTF8.GetBytes(definition.Body.ToJsonString());
-        var size = CurlScript.Pack(body).Length;
+        var size = Gzip.Pack(body).Length;
         if (size <= CurlScript.MaxBodyCharacters) return null;
 
         return $"the definition is too large to send: its size after gzip and base64 is {size >> 10} KiB, "

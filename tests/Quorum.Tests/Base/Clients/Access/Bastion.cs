@@ -5,6 +5,7 @@ using System.Reflection;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Base.Clients.Access;
+using Quorum.Foundation;
 
 namespace Quorum.Tests.Base.Clients.Access;
 
@@ -81,7 +82,7 @@ public class Bastion : DispatchProxy
     private SendCommandResponse AsEarlierDocument(SendCommandRequest request)
     {
         if (request.Parameters["do"] is not ["ask"]) throw new InvalidParametersException("do") { StatusCode = HttpStatusCode.BadRequest };
-        var (id, body) = (request.Parameters["id"][0], CurlScript.Pack("{}"u8.ToArray()));
+        var (id, body) = (request.Parameters["id"][0], Gzip.Pack("{}"u8.ToArray()));
         _done[id] = new() { StatusDetails = "Success", StandardOutputContent = $"quorum {id} 0 {body.Length} 200\n{body}" };
         return new() { Command = new Command { CommandId = id } };
     }
