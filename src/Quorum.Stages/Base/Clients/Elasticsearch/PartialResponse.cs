@@ -1,4 +1,5 @@
 using System.Text.Json;
+using static Quorum.Foundation.JsonPaths;
 
 namespace Quorum.Base.Clients.Elasticsearch;
 
@@ -20,9 +21,11 @@ internal static class PartialResponse
     private static readonly Dictionary<string, Func<JsonElement, string?>> FailureChecksByField = new(StringComparer.Ordinal)
     {
         ["_nodes"] = DescribeFailedNodes,
-        ["nodes_credentials"] = value => DescribeFailedNodes(Child(value, "_nodes")),
+        ["nodes_credentials"] = value => DescribeFailedNodes(ElementAt(value, "_nodes")),
         [Shards] = FailedShards,
-        ["reload_analyzers_details"] = value => FailedShards(Child(value, Shards)) is { } failed ? $"{failed} to load the synonyms" : null,
+        ["reload_analyzers_details"] = value => FailedShards(ElementAt(value, Shards)) is { } failed
+            ? $"{failed} to load the synonyms"
+            : null,
         [TimedOut] = FailsWhen(JsonValueKind.True, "the request timed out"),
         ["terminated_early"] = FailsWhen(JsonValueKind.True, "the request was terminated early"),
         ["acknowledged"] = FailsWhen(JsonValueKind.False, "not every node confirmed the change in time"),
@@ -75,37 +78,34 @@ internal static class PartialResponse
 
     private static string? DescribeFailedNodes(JsonElement header)
     {
-        var failed = Number(Child(header, "failed"));
+        var failed = Number(ElementAt(header, "failed"));
         if (failed == 0) return null;
 
-        var countText = $"{failed} of {Number(Child(header, "total"))} nodes failed";
-        var failures = Child(header, "failures");
+        var countText = $"{failed} of {Number(ElementAt(header, "total"))} nodes failed";
+        var failures = ElementAt(header, "failures");
         if (Length(failures) == 0) return countText;
 
         var cause = failures[0];
-        while (Child(cause, "caused_by").ValueKind == JsonValueKind.Object) cause = Child(cause, "caused_by");
-        return $"{countText}: {Child(cause, "type")}: {Child(cause, "reason")}";
+        while (ElementAt(cause, "caused_by").ValueKind == JsonValueKind.Object) cause = ElementAt(cause, "caused_by");
+        return $"{countText}: {ElementAt(cause, "type")}: {ElementAt(cause, "reason")}";
     }
 
     /// <summary>Reports how many shards failed. The failure reasons are omitted because they may quote a document.</summary>
     private static string? FailedShards(JsonElement header)
     {
-        var total = Number(Child(header, "total"));
-        var failed = Number(Child(header, "failed"));
+        var total = Number(ElementAt(header, "total"));
+        var failed = Number(ElementAt(header, "failed"));
 
         // In a search, every shard in "total" must succeed. In other calls, "total" also counts unassigned copies, so fewer successes are
         // normal.
-        var isSearch = Child(header, "skipped").ValueKind == JsonValueKind.Number;
-        if (isSearch) failed = Math.Max(failed, total - Number(Child(header, "successful")));
+        var isSearch = ElementAt(header, "skipped").ValueKind == JsonValueKind.Number;
+        if (isSearch) failed = Math.Max(failed, total - Number(ElementAt(header, "successful")));
 
         return failed > 0 ? $"{failed} of {total} shards failed" : null;
     }
 
     private static string? DescribeFailureCount(JsonElement failures, string pluralNoun) =>
         Length(failures) > 0 ? $"{Length(failures)} of the {pluralNoun} failed" : null;
-
-    private static JsonElement Child(JsonElement parent, string name) =>
-        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var child) ? child : default;
 
     private static long Number(JsonElement value) =>
         value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number) ? number : 0;

@@ -1,6 +1,7 @@
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Stack.Engines;
 using Quorum.Base.Stack.Graph;
+using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Config;
 
@@ -19,7 +20,7 @@ internal static class SavedTags
     /// </summary>
     public static List<string> ForeignKeys(ResourceGraph stack, StackPlan plan, InfraConfig config)
     {
-        if (Version.TryParse(PulumiExport.Text(stack.Outputs, QuorumRelease.OutputName), out var last)
+        if (Version.TryParse(JsonPaths.Text(stack.Outputs, QuorumRelease.OutputName), out var last)
             && last >= FirstReleaseWithoutSavedTags)
             return [];
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Pulumi.Automation;
 using Pulumi.Automation.Events;
 using Quorum.Base.Stack.Graph;
+using Quorum.Foundation;
 
 namespace Quorum.Base.Stack.Engines;
 
@@ -123,9 +124,9 @@ internal sealed class PulumiEvents
     }
 
     private static bool Differs(string property, JsonElement before, JsonElement after) =>
-        !LeavesOf(property, PulumiExport.ElementAt(before, property))
+        !LeavesOf(property, JsonPaths.ElementAt(before, property))
             .ToHashSet()
-            .SetEquals(LeavesOf(property, PulumiExport.ElementAt(after, property)));
+            .SetEquals(LeavesOf(property, JsonPaths.ElementAt(after, property)));
 
     /// <summary>Flattens JSON into strings such as <c>tags.Name=es-a1</c>. Empty values and array indexes are omitted.</summary>
     private static IEnumerable<string> LeavesOf(string path, JsonElement value) => value.ValueKind switch

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Base.Stack.Graph;
+using static Quorum.Foundation.JsonPaths;
 
 namespace Quorum.Base.Stack.Engines;
 
@@ -158,17 +159,4 @@ internal static class PulumiExport
     private static JsonElement[] ArrayItems(JsonElement list) => list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
 
     public static JsonElement[] DeploymentItems(JsonElement export, string name) => ArrayItems(ElementAt(export, "deployment", name));
-
-    public static string? Text(JsonElement value, params ReadOnlySpan<string> path) =>
-        ElementAt(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
-
-    public static JsonElement ElementAt(JsonElement value, params ReadOnlySpan<string> path)
-    {
-        foreach (var name in path)
-        {
-            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out value)) return default;
-        }
-
-        return value;
-    }
 }

@@ -20,7 +20,7 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     private const string SecretSignatureKey = "4dabf18193072939515e22adb298388d";
 
     public static RepairNote? ReadFrom(ResourceGraph stack) =>
-        PulumiExport.Text(stack.Outputs, OutputName) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
+        JsonPaths.Text(stack.Outputs, OutputName) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
 
     /// <summary>Returns the unfinished repair work that is saved in the stack, or an empty note if there is none.</summary>
     public static RepairNote ReadOrEmpty(ResourceGraph stack) => ReadFrom(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Quorum.Base.Clients.Aws;
 using static Quorum.Base.Stack.Engines.PulumiExport;
 using static Quorum.Base.Stack.Graph.AwsTypes;
+using static Quorum.Foundation.JsonPaths;
 
 namespace Quorum.Base.Stack.Engines;
 

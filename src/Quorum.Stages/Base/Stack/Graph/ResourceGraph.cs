@@ -94,8 +94,7 @@ internal sealed record GraphResource(
         Text("launchTemplate", "id") ?? Text("mixedInstancesPolicy", "launchTemplate", "launchTemplateSpecification", "launchTemplateId");
 
     /// <summary>A text input, also a nested one: <c>Text("metadataOptions", "httpTokens")</c>; null when it is not set.</summary>
-    public string? Text(params ReadOnlySpan<string> path) =>
-        Input(path) is { ValueKind: JsonValueKind.String } value ? value.GetString() : null;
+    public string? Text(params ReadOnlySpan<string> path) => JsonPaths.Text(Inputs, path);
 
     /// <summary>A list of texts; empty when it is not set.</summary>
     public IEnumerable<string> Texts(string name) =>
@@ -112,13 +111,8 @@ internal sealed record GraphResource(
     public bool? Flag(params ReadOnlySpan<string> path) =>
         Input(path) is { ValueKind: JsonValueKind.True or JsonValueKind.False } value ? value.GetBoolean() : null;
 
-    public JsonElement? Input(params ReadOnlySpan<string> path)
-    {
-        var value = Inputs;
-        foreach (var name in path)
-            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out value)) return null;
-        return value;
-    }
+    public JsonElement? Input(params ReadOnlySpan<string> path) =>
+        JsonPaths.ElementAt(Inputs, path) is { ValueKind: not JsonValueKind.Undefined } value ? value : null;
 
     /// <summary>A tag's value, from a map of tags or from an Auto Scaling group's list.</summary>
     public string? Tag(string key) => Input("tags") switch

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using static Quorum.Foundation.JsonPaths;
 
 namespace Quorum.Base.Stack.Graph;
 
@@ -16,14 +17,14 @@ internal static class StackTags
         return [.. Texts(stack.Outputs, "ignoredTags").Union(Texts(providerIgnoreTags, "keys")).Union(prefixes)];
 
         static IEnumerable<string> Texts(JsonElement values, string name) =>
-            Member(values, name) is { ValueKind: JsonValueKind.Array } items ? items.EnumerateArray().Select(item => $"{item}") : [];
+            ElementAt(values, name) is { ValueKind: JsonValueKind.Array } items ? items.EnumerateArray().Select(item => $"{item}") : [];
     }
 
     /// <param name="values">A resource's inputs or outputs. An Auto Scaling group has its tags as a list.</param>
-    public static IEnumerable<string> KeysIn(JsonElement values) => Member(values, "tags") switch
+    public static IEnumerable<string> KeysIn(JsonElement values) => ElementAt(values, "tags") switch
     {
         { ValueKind: JsonValueKind.Object } map => map.EnumerateObject().Select(tag => tag.Name),
-        { ValueKind: JsonValueKind.Array } list => list.EnumerateArray().Select(tag => $"{Member(tag, "key")}").Where(key => key != ""),
+        { ValueKind: JsonValueKind.Array } list => list.EnumerateArray().Select(tag => $"{ElementAt(tag, "key")}").Where(key => key != ""),
         _ => [],
     };
 
@@ -44,7 +45,4 @@ internal static class StackTags
             _ => 0,
         };
     }
-
-    private static JsonElement Member(JsonElement value, string name) =>
-        value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;
 }
