@@ -154,20 +154,12 @@ internal sealed record SlotOutputs
 /// <summary>Turns the outputs of the Pulumi program into a typed record, for a graph and for a stack alike.</summary>
 internal static class OutputsReader
 {
-    /// <param name="addresses">Private address by slot, as far as known.</param>
-    /// <param name="balancer">The load balancer's address, if known.</param>
     /// <exception cref="StageException">An output is missing: the stack was made by another version of the program.</exception>
-    public static InfraOutputs Read(
-        JsonElement outputs, IReadOnlyDictionary<string, string>? addresses = null, string? balancer = null)
+    public static InfraOutputs Read(JsonElement outputs)
     {
         try
         {
-            var read = outputs.Deserialize<InfraOutputs>(JsonSerializerOptions.Web)!;
-            return read with
-            {
-                BalancerAddress = balancer,
-                Slots = [.. read.Slots.Select(slot => slot with { Address = addresses?.GetValueOrDefault(slot.Name) ?? slot.Address })],
-            };
+            return outputs.Deserialize<InfraOutputs>(JsonSerializerOptions.Web)! with { BalancerAddress = null };
         }
         catch (JsonException missing)
         {
