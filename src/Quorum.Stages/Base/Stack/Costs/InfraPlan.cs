@@ -136,7 +136,7 @@ internal sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Dif
         if (added.Count <= MaxAdditionsListed) return added.Count;
 
         var vital = added.Count(resource => PlanTree.IsVital(resource.Type));
-        var withoutAlarms = added.Count(resource => resource.Type != PlanTree.Alarm);
+        var withoutAlarms = added.Count(resource => resource.Type != AwsTypes.Alarm);
         return Math.Max(vital, Math.Min(withoutAlarms, MaxAdditionsListed));
     }
 

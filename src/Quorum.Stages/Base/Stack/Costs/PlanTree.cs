@@ -6,8 +6,6 @@ namespace Quorum.Base.Stack.Costs;
 /// <summary>The graph as a tree of components, each with the number and kinds of its resources.</summary>
 internal static class PlanTree
 {
-    internal const string Alarm = "aws:cloudwatch/metricAlarm:MetricAlarm";
-
     /// <summary>The types that hold data, and then those that run the nodes.</summary>
     private static readonly string[] Vital =
         [AwsTypes.Volume, AwsTypes.Bucket, AwsTypes.Key, "aws:cloudwatch/logGroup:LogGroup", AwsTypes.Group, AwsTypes.EcsCluster];
@@ -46,7 +44,7 @@ internal static class PlanTree
     internal static bool IsVital(string type) => Vital.Contains(type);
 
     /// <summary>The place of a type in a list of changes: the vital ones first, and the many alarms last.</summary>
-    internal static int Rank(string type) => IsVital(type) ? Array.IndexOf(Vital, type) : Vital.Length + (type == Alarm ? 1 : 0);
+    internal static int Rank(string type) => IsVital(type) ? Array.IndexOf(Vital, type) : Vital.Length + (type == AwsTypes.Alarm ? 1 : 0);
 
     /// <summary><c>aws:ec2/vpc:Vpc</c> → <c>ec2 Vpc</c>.</summary>
     internal static string Kind(string type) => type.Split(':') is [_, var module, var name] ? $"{module.Split('/')[0]} {name}" : type;

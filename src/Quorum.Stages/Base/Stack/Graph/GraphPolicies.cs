@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Quorum.Infra.Components;
 using Quorum.Infra.Config;
+using static Quorum.Base.Stack.Graph.AwsTypes;
 
 namespace Quorum.Base.Stack.Graph;
 
@@ -21,18 +22,15 @@ internal sealed record GraphPolicy(string Name, Func<ResourceGraph, IEnumerable<
 
 internal static class GraphPolicies
 {
-    private const string Volume = "aws:ebs/volume:Volume", Bucket = "aws:s3/bucket:Bucket", Key = "aws:kms/key:Key",
-        Group = "aws:autoscaling/group:Group", Subnet = "aws:ec2/subnet:Subnet",
-        Template = "aws:ec2/launchTemplate:LaunchTemplate", Logs = "aws:cloudwatch/logGroup:LogGroup",
-        RolePolicy = "aws:iam/rolePolicy:RolePolicy", Policy = "aws:iam/policy:Policy", BucketPolicy = "aws:s3/bucketPolicy:BucketPolicy",
-        BucketEncryption = "aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration",
-        BucketBlock = "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock";
+    private const string RolePolicy = "aws:iam/rolePolicy:RolePolicy", Policy = "aws:iam/policy:Policy",
+        BucketPolicy = "aws:s3/bucketPolicy:BucketPolicy",
+        BucketEncryption = "aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration";
 
     private const string Zone = "availabilityZone", Subnets = "vpcZoneIdentifiers", Slot = "quorum:slot";
 
     private static readonly string[] World = ["0.0.0.0/0", "::/0"];
 
-    private static readonly string[] Precious = [Volume, Bucket, Key, "aws:route53/zone:Zone", "aws:ecs/cluster:Cluster"];
+    private static readonly string[] Precious = [Volume, Bucket, Key, AwsTypes.Zone, EcsCluster];
 
     // Parts of another resource, and types that AWS does not tag.
     private static readonly string[] WithoutTags =
@@ -40,7 +38,7 @@ internal static class GraphPolicies
         "aws:ec2/route:Route", "aws:ec2/routeTableAssociation:RouteTableAssociation", RolePolicy,
         "aws:iam/rolePolicyAttachment:RolePolicyAttachment", "aws:route53/record:Record", "aws:kms/alias:Alias",
         "aws:cloudwatch/dashboard:Dashboard", "aws:sns/topicSubscription:TopicSubscription",
-        "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration", BucketPolicy, BucketBlock,
+        "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration", BucketPolicy, PublicAccessBlock,
         "aws:s3/bucketVersioning:BucketVersioning", BucketEncryption,
     ];
 
@@ -72,7 +70,7 @@ internal static class GraphPolicies
     {
         var nat = graph.OfType("aws:ec2/natGateway:NatGateway").Select(gateway => gateway.Text("allocationId")).ToHashSet();
         string[] blocks = ["blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets"];
-        var closed = graph.OfType(BucketBlock).Where(block => blocks.All(name => block.Flag(name) == true))
+        var closed = graph.OfType(PublicAccessBlock).Where(block => blocks.All(name => block.Flag(name) == true))
             .Select(block => block.Text("bucket")).ToHashSet();
 
         // Verify checks a block that the stack does not manage.
@@ -82,7 +80,7 @@ internal static class GraphPolicies
         return
         [
             .. Among(graph.OfType(Subnet), each => each.Flag("mapPublicIpOnLaunch") == true, "is a subnet that assigns public addresses"),
-            .. Among(graph.OfType(Template), GivesPublicAddress, "assigns public addresses to its instances"),
+            .. Among(graph.OfType(LaunchTemplate), GivesPublicAddress, "assigns public addresses to its instances"),
             .. Among(graph.OfType("aws:lb/loadBalancer:LoadBalancer"), each => each.Flag("internal") != true, "faces the internet"),
             .. Among(
                 graph.OfType("aws:ec2/eip:Eip"),
@@ -120,7 +118,7 @@ internal static class GraphPolicies
 
     // What the machines of a group without a template in the graph are like, nobody knows.
     private static IEnumerable<GraphResource> Machines(ResourceGraph graph) =>
-        graph.OfType(Template).Concat(graph.OfType(Group).Where(group => graph.TemplateOf(group) is null));
+        graph.OfType(LaunchTemplate).Concat(graph.OfType(Group).Where(group => graph.TemplateOf(group) is null));
 
     private static IEnumerable<(GraphResource, string)> Imdsv2(ResourceGraph graph) => Among(
         Machines(graph),
@@ -138,7 +136,7 @@ internal static class GraphPolicies
             .. Among(Machines(graph), each => !HasEncryptedRoot(each), "has a root volume that is not encrypted"),
             .. Among(graph.OfType(Bucket), each => !buckets.Contains(each.Id), "has no encryption rule"),
             .. Among(
-                graph.OfType(Logs).Concat(graph.OfType(Volume)),
+                graph.OfType(LogGroup).Concat(graph.OfType(Volume)),
                 each => ownKey && each.Text("kmsKeyId") is null,
                 "is not encrypted with the key that kmsKey specifies"),
         ];
@@ -243,7 +241,7 @@ internal static class GraphPolicies
     }
 
     private static IEnumerable<(GraphResource, string)> UserDataFits(ResourceGraph graph) => Among(
-        graph.OfType(Template).Where(template => template.Text("userData") is not null),
+        graph.OfType(LaunchTemplate).Where(template => template.Text("userData") is not null),
         each => !each.Input("userData")!.Value.TryGetBytesFromBase64(out var script) || script.Length > UserData.MaxBytes,
         $"has user data that is not valid Base64 or is larger than {UserData.MaxBytes} bytes");
 }
