@@ -51,9 +51,7 @@ internal sealed partial class HeldVolumes(StageContext context)
 
     private async Task<Dictionary<string, HeldVolume>> ReadAsync(CancellationToken cancellation)
     {
-        var volumes = await AwsFailures.Explain(
-            "The slots' volumes could not be read", "ec2:DescribeVolumes",
-            () => context.Aws.Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation));
+        var volumes = await context.Aws.Ec2.RequireSlotVolumesAsync(context.Settings.ClusterName, cancellation);
         var held =
             from volume in volumes
             let slot = volume.Tags.Value(TaggedInstances.SlotTag)!

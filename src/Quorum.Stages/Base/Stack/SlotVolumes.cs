@@ -25,10 +25,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         var wanted = plan.Creates.Where(resource => resource.Type == AwsTypes.Volume && resource.Tag(SlotTag) is not null).ToList();
         if (wanted.Count == 0) return [];
 
-        var all = await AwsFailures.Explain(
-            "The slots' volumes could not be read",
-            "ec2:DescribeVolumes",
-            () => ec2().SlotVolumesAsync(settings.ClusterName, cancellation));
+        var all = await ec2().RequireSlotVolumesAsync(settings.ClusterName, cancellation);
         var bySlot = all.Where(volume => volume.State?.Value is not ("deleting" or "deleted")).ToLookup(each => each.Tags.Value(SlotTag));
         var candidates = wanted.Select(resource => new Candidate(resource, [.. bySlot[resource.Tag(SlotTag)]])).ToList();
         candidates.RemoveAll(candidate => candidate.Volumes.Count == 0);

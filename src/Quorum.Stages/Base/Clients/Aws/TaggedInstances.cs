@@ -60,6 +60,11 @@ internal static class TaggedInstances
     public static Task<List<Volume>> SlotVolumesAsync(this IAmazonEC2 ec2, string cluster, CancellationToken cancellation) =>
         AwsFailures.Classify("ec2:DescribeVolumes", () => ec2.DataVolumesAsync(cluster, cancellation), cancellation);
 
+    /// <summary>Finds the slots' data volumes. A failure ends the command, as in <see cref="AwsFailures.Explain"/>.</summary>
+    public static Task<List<Volume>> RequireSlotVolumesAsync(this IAmazonEC2 ec2, string cluster, CancellationToken cancellation) =>
+        AwsFailures.Explain(
+            "The slots' volumes could not be read", "ec2:DescribeVolumes", () => ec2.SlotVolumesAsync(cluster, cancellation));
+
     public static bool IsAttached(this Volume volume) => volume.Attachments?.Exists(each => each.State?.Value != "detached") == true;
 
     // Recognizes root volumes and other volumes that were launched with an instance, by how they are attached. Their tags cannot be

@@ -117,9 +117,7 @@ internal static class SlotKeeping
     private static async Task<ILookup<string?, Volume>> VolumesBySlotAsync(
         IAmazonEC2 ec2, string clusterName, CancellationToken cancellation)
     {
-        var found = await AwsFailures.Explain(
-            "The slots' volumes could not be read", "ec2:DescribeVolumes",
-            () => ec2.SlotVolumesAsync(clusterName, cancellation));
+        var found = await ec2.RequireSlotVolumesAsync(clusterName, cancellation);
         return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
