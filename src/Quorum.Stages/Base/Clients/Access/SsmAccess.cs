@@ -111,9 +111,7 @@ internal sealed class SsmAccess : HttpMessageHandler
     {
         var first = await RunAsync(call, call.First, cancellation);
         if (CurlScript.Failure(first) is { } failure) throw failure;
-        if (first.TotalCharacters > _options.MaxAnswerBytes)
-            throw new HttpRequestException(
-                HttpRequestError.ConfigurationLimitExceeded, $"the response is larger than {_options.MaxAnswerBytes} bytes");
+        if (first.TotalCharacters > _options.MaxAnswerBytes) throw TooLargeError();
         var (text, size) = (new StringBuilder(first.Piece), first.Piece.Length);
         if (size == 0) throw DamagedResponseError(null);
         var chunkOffsets = Enumerable.Range(1, (first.TotalCharacters - 1) / size).Select(chunk => chunk * size);
@@ -182,9 +180,7 @@ internal sealed class SsmAccess : HttpMessageHandler
             int read;
             while ((read = packed.Read(buffer)) > 0)
             {
-                if (body.Length + read > _options.MaxAnswerBytes)
-                    throw new HttpRequestException(
-                        HttpRequestError.ConfigurationLimitExceeded, $"the response is larger than {_options.MaxAnswerBytes} bytes");
+                if (body.Length + read > _options.MaxAnswerBytes) throw TooLargeError();
                 body.Write(buffer, 0, read);
             }
             return body.ToArray();
@@ -196,6 +192,9 @@ internal sealed class SsmAccess : HttpMessageHandler
     }
 
     private const int BufferBytes = 64 * 1024;
+
+    private HttpRequestException TooLargeError() =>
+        new(HttpRequestError.ConfigurationLimitExceeded, $"the response is larger than {_options.MaxAnswerBytes} bytes");
 
     private static HttpRequestException DamagedResponseError(Exception? inner) =>
         new(HttpRequestError.ResponseEnded, "the response from the bastion is damaged", inner);

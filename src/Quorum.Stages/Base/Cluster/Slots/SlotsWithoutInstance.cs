@@ -23,9 +23,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
     {
         var missing = await FindAsync(cancellation);
         var failedLaunches = missing.Where(slot => slot.Activity is { HasFailed: true });
-        var warnings = MissingInstance.Describe(failedLaunches)
-            .Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
-        return outcome.With([.. warnings]);
+        return outcome.Warn(MissingInstance.Describe(failedLaunches));
     }
 
     public async Task<RollReport> ExplainAsync(RollReport halted, CancellationToken cancellation)

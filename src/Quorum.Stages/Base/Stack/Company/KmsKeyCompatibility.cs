@@ -140,17 +140,8 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
 
     private async Task<bool> HasGrantAsync(string key, string role)
     {
-        string? marker = null;
-        do
-        {
-            var page = await kms().ListGrantsAsync(new() { KeyId = key, GranteePrincipal = role, Marker = marker }, cancellation);
-            if ((page.Grants ?? []).Exists(grant => grant.GranteePrincipal == role && grant.Operations?.Contains("CreateGrant") == true))
-                return true;
-
-            marker = page.NextMarker;
-        }
-        while (marker is not null);
-
-        return false;
+        var grants = kms().Paginators.ListGrants(new() { KeyId = key, GranteePrincipal = role }).Grants;
+        return await grants.AnyAsync(
+            grant => grant.GranteePrincipal == role && grant.Operations?.Contains("CreateGrant") == true, cancellation);
     }
 }
