@@ -20,9 +20,6 @@ internal sealed record ClusterSnapshot
     /// <summary>Why it could not be read (no node answers, no master), null when it was. All else is then unknown.</summary>
     public string? Unread { get; init; }
 
-    /// <summary>Single features that could not be read and why, e.g. <c>node shutdown: 403 …</c>; rules that need them say so.</summary>
-    public ImmutableArray<string> Missing { get; init; } = [];
-
     /// <summary>False: node shutdown records cannot be used here (found by asking, not assumed from the version).</summary>
     public bool ShutdownRecordsUsable { get; init; } = true;
 

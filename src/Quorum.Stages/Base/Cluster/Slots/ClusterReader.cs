@@ -16,8 +16,6 @@ namespace Quorum.Base.Cluster.Slots;
 internal sealed class ClusterReader(
     ElasticsearchClient client, Goal goal, ConcurrentDictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
 {
-    private readonly List<string> _missingData = [];
-
     public PolledSettings Settings { get; init; } = new();
 
     /// <returns>A consistent view of the cluster, or a result that explains why none could be read.</returns>
@@ -40,21 +38,20 @@ internal sealed class ClusterReader(
 
         return unreadableSnapshot with
         {
-            ShutdownRecords = RecordsOf(await ReadOptional("node shutdown", client.ShutdownsAsync(cancellation))),
+            ShutdownRecords = RecordsOf(await ReadOptional(client.ShutdownsAsync(cancellation))),
             Settings = withAllocation ? (await client.SettingsAsync(cancellation)).Layers : unreadableSnapshot.Settings,
         };
     }
 
     private async Task<ClusterSnapshot> ReadOnceAsync(CancellationToken cancellation)
     {
-        _missingData.Clear();
         // The requests are sent concurrently, so that the responses describe nearly the same moment.
         var healthRead = client.MastersHealthAsync(cancellation);
         var nodesRead = client.NodeListAsync(cancellation);
         var tableRead = table.ReadAsync(client, goal, cancellation);
         var settingsRead = Settings.ReadAsync(client, at, cancellation);
-        var statsRead = ReadOptional("disk", client.StatsAsync(cancellation)!);
-        var shutdownsRead = ReadOptional("node shutdown", client.ShutdownsAsync(cancellation));
+        var statsRead = ReadOptional(client.StatsAsync(cancellation)!);
+        var shutdownsRead = ReadOptional(client.ShutdownsAsync(cancellation));
         var snapshots = client.RunningSnapshotsAsync(cancellation);
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots);
         var ((health, reachedMaster), (layout, shards, tableNode)) = (await healthRead, await tableRead);
@@ -74,7 +71,6 @@ internal sealed class ClusterReader(
         return new ClusterSnapshot
         {
             At = at,
-            Missing = [.. _missingData.Order(StringComparer.Ordinal)],
             // Shutdown records are not used with mixed major versions, because a 7.x master may reject them even if a newer node has the
             // API.
             ShutdownRecordsUsable = shutdowns is not null
@@ -151,23 +147,16 @@ internal sealed class ClusterReader(
         return (voters, foreign, absent);
     }
 
-    /// <summary>Reads data that a roll can do without, and notes the data as missing if the request fails.</summary>
-    private async Task<T?> ReadOptional<T>(string what, Task<T?> read) where T : class
+    /// <summary>Reads data that a roll can do without. Returns null if the cluster lacks the API or refuses the request.</summary>
+    private static async Task<T?> ReadOptional<T>(Task<T?> read) where T : class
     {
         try
         {
-            if (await read is { } found) return found;
-            RecordMissing("this cluster lacks this optional API, so Quorum continues without it");
+            return await read;
         }
         catch (ElasticsearchException e) when ((int?)e.Status is >= 400 and < 500 or 501)
         {
-            RecordMissing(e.Message);
-        }
-        return null;
-
-        void RecordMissing(string why)
-        {
-            lock (_missingData) _missingData.Add($"{what}: {why}");
+            return null;
         }
     }
 }
