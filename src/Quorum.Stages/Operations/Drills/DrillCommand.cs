@@ -77,14 +77,12 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
             ("Longest read gap", $"{result.Proof.WorstRead}"));
     }
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));
-
-    public StageOutcome Preview(QuorumSettings settings)
+    public override Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var slot = DrillSlot ?? "a slot or zone that the drill chooses";
-        var target = $"{slot} in cluster {settings.ClusterName} (drill kind: {ReadKind().Name()})";
+        var target = $"{slot} in cluster {run.Settings.ClusterName} (drill kind: {ReadKind().Name()})";
         var summary = $"would start test writes, inject a fault into {target} and wait until the cluster is green again";
-        return StageOutcome.Planned(Name, summary);
+        return Task.FromResult(StageOutcome.Planned(Name, summary));
     }
 
     /// <exception cref="InputException">The drill kind is unknown, or test writes are disabled (<c>WriteProbe</c> is false).</exception>

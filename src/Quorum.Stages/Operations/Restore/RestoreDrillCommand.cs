@@ -85,10 +85,8 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         return $"{indexText} was restored from snapshot {result.Snapshot} in {seconds} s: {resultText}";
     }
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));
-
-    public StageOutcome Preview(QuorumSettings settings) => StageOutcome.Planned(
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(StageOutcome.Planned(
         Name,
-        $"would restore a sample of the data in {settings.ClusterName} to temporary indices ({RestoreComparison.Prefix}*), "
-            + "compare the copies with the originals, and delete the copies");
+        $"would restore a sample of the data in {run.Settings.ClusterName} to temporary indices ({RestoreComparison.Prefix}*), "
+            + "compare the copies with the originals, and delete the copies"));
 }

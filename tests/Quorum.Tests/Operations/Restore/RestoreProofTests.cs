@@ -23,7 +23,7 @@ public sealed class RestoreProofTests
         var plan = new RestorePlan(RestoreRequest.Read(indices: "*"), snapshot, RestorePlanTests.CreateTarget());
         var noProgress = new SynchronousProgress<StageProgress>(_ => { });
 
-        var proofs = await RestoreProof.ReadAsync(client, plan, maxDocuments: 5, noProgress, default);
+        var proofs = await RestoreProof.ReadExistingAsync(client, plan, noProgress, default, maxDocuments: 5);
 
         Assert.Equal(["a", "d", "e"], proofs.Where(proof => proof.Digest.Sha256 != "").Select(proof => proof.Index));
         Assert.Equal(DocumentCounts.Values, proofs.Select(proof => (int)proof.Digest.Count));

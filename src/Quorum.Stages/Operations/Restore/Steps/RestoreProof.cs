@@ -19,20 +19,12 @@ internal sealed record RestoreProof(string Index, IndexDigest Digest, string? Ag
     public bool Fails { get; init; }
 
     /// <summary>Verifies the indices that still exist. The caller must name the others.</summary>
-    internal static Task<IReadOnlyList<RestoreProof>> ReadExistingAsync(
-        ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        ReadAsync(client, plan, MaxDocuments, progress, cancellation, skipsDeleted: true);
-
-    internal static async Task<IReadOnlyList<RestoreProof>> ReadAsync(
-        ElasticsearchClient client,
-        RestorePlan plan,
-        long maxDocuments,
-        IProgress<StageProgress> progress,
-        CancellationToken cancellation,
-        bool skipsDeleted = false)
+    internal static async Task<IReadOnlyList<RestoreProof>> ReadExistingAsync(
+        ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation,
+        long maxDocuments = MaxDocuments)
     {
         var readable = await ReadableIndicesAsync(client, cancellation);
-        var reader = new IndexDigests(client, ReportReading, cancellation) { SkipsDeleted = skipsDeleted };
+        var reader = new IndexDigests(client, ReportReading, cancellation) { SkipsDeleted = true };
         var recorded = plan.Indices.ToDictionary(index => index.As, index => SnapshotChecksums.Noted(plan.Snapshot, index.Name));
         var digests = await reader.ReadAsync([.. recorded.Keys], index => recorded[index] is not null, maxDocuments);
         var existing = plan.Indices.Where(index => digests.ContainsKey(index.As)).ToList();
