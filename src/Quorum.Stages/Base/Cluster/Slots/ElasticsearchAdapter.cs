@@ -100,9 +100,7 @@ internal sealed class ElasticsearchAdapter(
         if (_client is null) return unread;
 
         var reader = new ClusterReader(_client, goal, _slotOfId, _table, unread.At);
-        var found = unread;
-        await CallAsync(async _ => found = await reader.ReadSuppressionAsync(unread, withAllocation, cancellation));
-        return found;
+        return await AskAsync(_ => reader.ReadSuppressionAsync(unread, withAllocation, cancellation));
     }
 
     public async ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation)
@@ -149,20 +147,13 @@ internal sealed class ElasticsearchAdapter(
     async ValueTask<Dictionary<string, WorkDone>> IElasticsearchPort.RecoveriesAsync(CancellationToken cancellation)
     {
         Dictionary<string, WorkDone> running = [];
-        await CallAsync(async client =>
-        {
-            foreach (var each in await client.RecoveriesAsync(cancellation))
-                running[Recoveries.NameOf(each.Index, each.Shard, each.TargetNode)] = new(each.BytesRecovered, each.Bytes);
-        });
+        foreach (var each in await AskAsync(client => client.RecoveriesAsync(cancellation)))
+            running[Recoveries.NameOf(each.Index, each.Shard, each.TargetNode)] = new(each.BytesRecovered, each.Bytes);
         return running;
     }
 
-    async ValueTask<NodeDecision[]> IElasticsearchPort.ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation)
-    {
-        NodeDecision[] nodes = [];
-        await CallAsync(async client => nodes = await client.NodeDecisionsAsync(index, shard, primary, cancellation));
-        return nodes;
-    }
+    ValueTask<NodeDecision[]> IElasticsearchPort.ExplainAsync(string index, int shard, bool primary, CancellationToken cancellation) =>
+        AskAsync(client => client.NodeDecisionsAsync(index, shard, primary, cancellation));
 
     /// <summary>
     /// Reads how many bytes the running snapshots have copied. If the request times out, it is not sent again for ten minutes. During that
@@ -182,6 +173,14 @@ internal sealed class ElasticsearchAdapter(
             _statusFailedAt = clock.Now;
             return [];
         }
+    }
+
+    /// <summary>Like <see cref="CallAsync"/>, for a call with a result.</summary>
+    internal async ValueTask<T> AskAsync<T>(Func<ElasticsearchClient, Task<T>> question)
+    {
+        T answer = default!;
+        await CallAsync(async client => answer = await question(client));
+        return answer;
     }
 
     /// <summary>

@@ -21,12 +21,6 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
     public ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) =>
         ecs.DeleteAsync(slot, cancellation);
 
-    public async ValueTask<string> ExplainAsync(
-        ShardView shard, bool primary, string node, CancellationToken cancellation)
-    {
-        var why = "";
-        await elasticsearch.CallAsync(
-            async client => why = await client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
-        return why;
-    }
+    public ValueTask<string> ExplainAsync(ShardView shard, bool primary, string node, CancellationToken cancellation) =>
+        elasticsearch.AskAsync(client => client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
 }
