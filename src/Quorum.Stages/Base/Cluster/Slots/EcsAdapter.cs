@@ -161,7 +161,6 @@ internal sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, 
     private async Task<(ElasticsearchVersion, SlotRoles?)> RevisionAsync(string revision, CancellationToken cancellation)
     {
         var definition = await _cluster.DefinitionAsync(revision, cancellation);
-        var version = TaskDefinitionSpec.ContainerOf(definition)?.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel);
-        return (ElasticsearchVersion.Parse(version), RoleChanges.RolesOf(definition));
+        return (TaskDefinitionSpec.VersionOf(definition), RoleChanges.RolesOf(definition));
     }
 }

@@ -38,8 +38,7 @@ internal static class ReadinessPort
         {
             var definition = await ecs.DefinitionAsync(service.TaskDefinition, cancellation);
             var container = TaskDefinitionSpec.ContainerOf(definition);
-            var label = container?.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel);
-            var version = ElasticsearchVersion.Parse(label ?? "");
+            var version = TaskDefinitionSpec.VersionOf(definition);
             var variables = (container?.Environment ?? []).Select(variable => variable.Name).ToList();
             if (NeedsSettingsFile(version) && variables.Contains(Setting) && !variables.Contains(FileSettingsVariable))
                 throw new StageException(

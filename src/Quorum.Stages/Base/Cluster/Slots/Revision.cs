@@ -15,9 +15,7 @@ internal sealed class Revision(TaskDefinition definition)
 
     public string Image => Container.Image;
 
-    public ElasticsearchVersion Version => Container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel) is { } label
-        ? ElasticsearchVersion.Parse(label)
-        : ElasticsearchVersion.Unknown;
+    public ElasticsearchVersion Version => TaskDefinitionSpec.VersionOf(definition);
 
     /// <summary>The team's secure settings, with the versions that they had when the revision was created.</summary>
     public Dictionary<string, long> Secrets => AllSecretVersions.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();

@@ -82,6 +82,10 @@ internal sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs i
     public static ContainerDefinition? ContainerOf(TaskDefinition? revision) =>
         revision?.ContainerDefinitions?.Find(container => container.Name == ContainerName);
 
+    /// <summary>Returns the version in the revision's label, or the unknown version if it has no such label.</summary>
+    public static ElasticsearchVersion VersionOf(TaskDefinition? revision) =>
+        ElasticsearchVersion.Parse(ContainerOf(revision)?.DockerLabels?.GetValueOrDefault(VersionLabel));
+
     public static string Family(string clusterName, string slot) => SlotSpec.AwsName(clusterName, slot);
 
     /// <summary>The instance's address where it is known beforehand. On an account the entry point finds it out.</summary>
