@@ -17,6 +17,9 @@ internal readonly record struct ElasticsearchVersion(int Major, int Minor, int P
             : Unknown;
     }
 
+    /// <summary>A node restores snapshots of its own and older versions, back to the previous major version.</summary>
+    public bool CanRestore(ElasticsearchVersion snapshot) => snapshot <= this && (!snapshot.IsKnown || snapshot.Major >= Major - 1);
+
     public int CompareTo(ElasticsearchVersion other) => (Major, Minor, Patch).CompareTo((other.Major, other.Minor, other.Patch));
 
     public static bool operator <(ElasticsearchVersion a, ElasticsearchVersion b) => a.CompareTo(b) < 0;

@@ -9,14 +9,6 @@ namespace Quorum.Operations.Moving;
 /// <summary>The differences in settings and mappings between a copied index and its original on the old cluster.</summary>
 internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Original)
 {
-    /// <summary>
-    /// The setting that attaches a lifecycle policy. Only the final MoveIn run copies it, because the policy could otherwise roll over or
-    /// delete the copied index during the move.
-    /// </summary>
-    public const string PolicySetting = "index.lifecycle.name";
-
-    private const string RolledOverSetting = "index.lifecycle.indexing_complete";
-
     /// <summary>Settings that are never copied, because Elasticsearch or the move itself manages them.</summary>
     private static readonly string[] NeverCopied =
     [
@@ -39,7 +31,8 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     /// True if the copy differs from its original in a way that only another restore can fix. Elasticsearch has no API to remove a mapped
     /// field or to set an index's rollover time.
     /// </summary>
-    public bool NeedsRestore => MappingsDiffer || Copy.Definition[RolledOverSetting] != Original.Definition[RolledOverSetting];
+    public bool NeedsRestore =>
+        MappingsDiffer || Copy.Definition[IlmSettings.IndexingComplete] != Original.Definition[IlmSettings.IndexingComplete];
 
     /// <summary>
     /// The settings to update on the copied index. A null value removes a setting. The lifecycle policy is not copied here, because it is
@@ -70,7 +63,8 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
 
     private JsonNode? DesiredValue(string setting) => setting switch
     {
-        PolicySetting => null,
+        // Only the final MoveIn run copies the policy, which could otherwise roll over or delete the copied index during the move.
+        IlmSettings.PolicySetting => null,
         SurplusReplicas.Setting when ReducedReplicas is { } replicas => $"{replicas}",
         _ => Original.Definition.Settings[setting],
     };

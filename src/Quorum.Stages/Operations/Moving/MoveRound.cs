@@ -172,7 +172,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await client.DeleteIndicesAsync(plan.DeletedAtSource, run.Cancellation);
         run.Progress.Report(new("copies", "recording what was restored"));
         await MovedIndices.RecordRestoredAsync(plan.Snapshot);
-        await AwaitReplicasAsync(plan);
+        await Watch.ReplicasAsync(plan.Indices, Warn, run.Cancellation);
 
         var pending = plan.IndicesToRestore;
         var size = Words.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
@@ -195,7 +195,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         const string failureHeadline =
             "The move is not complete, so the copies on the new cluster still refuse writes. These indices failed verification:";
         await RequireNoObstaclesAsync(plan, await Sync.SyncMappingsAsync(diffs), failureHeadline);
-        await AwaitReplicasAsync(plan);
+        await Watch.ReplicasAsync(plan.Indices, Warn, run.Cancellation);
 
         var comparison = new FinalComparison(client, plan, origins, run.Cancellation);
         await RequireNoObstaclesAsync(plan, await comparison.DifferencesAsync(copies, old), failureHeadline);
@@ -250,12 +250,6 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
             $"the old cluster's users were not moved: in cluster/, declare a user with a role for these indices, "
                 + $"see {Advice.Docs("move-in")}\n"
                 + $"take a snapshot of the moved data: {Advice.Snapshot}");
-    }
-
-    private async Task AwaitReplicasAsync(MovePlan plan)
-    {
-        var whyYellow = await Watch.ReplicasAsync(plan.Indices, run.Cancellation);
-        if (whyYellow is not null) Warn(whyYellow);
     }
 
     private void Warn(string text) => _warnings.Add(new(StageOutcome.Warning, text));

@@ -41,8 +41,7 @@ internal static class MoveSnapshot
         if ((snapshot.VersionId & OpenSearchBit) != 0) throw OpenSearchRefusal($"The cluster that took {snapshot.Snapshot}");
 
         var version = ElasticsearchVersion.Parse(snapshot.Version);
-        var isTooOld = version.IsKnown && version.Major < localVersion.Major - 1;
-        if (version > localVersion || isTooOld)
+        if (!localVersion.CanRestore(version))
             throw new MoveRefusedException(
                 $"This cluster has nodes of version {localVersion}, which cannot restore snapshot {snapshot.Snapshot} "
                     + $"from Elasticsearch {snapshot.Version}.",

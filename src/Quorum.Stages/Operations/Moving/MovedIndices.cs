@@ -154,7 +154,7 @@ internal sealed class MovedIndices(
         var restoreRequest = new RestoreOrder(names)
         {
             IncludesAliases = request.IsFinalRound && plan.RestoresAliases,
-            IgnoredSettings = restoresPolicies ? NeverRestoredSettings : [.. NeverRestoredSettings, DefinitionDiff.PolicySetting],
+            IgnoredSettings = restoresPolicies ? NeverRestoredSettings : [.. NeverRestoredSettings, IlmSettings.PolicySetting],
         };
         var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, restoreRequest.IncludesAliases)
         {

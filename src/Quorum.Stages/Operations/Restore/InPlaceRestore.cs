@@ -82,8 +82,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
 
         string[] names = [.. plan.RepairsToFinish.Select(repair => repair.Index), .. plan.Damaged.Select(index => index.Name)];
         Repaired = [.. names.Except(_skipped.Select(skipped => skipped.Name))];
-        var whyYellow = Repaired.Count == 0 ? null : await session.Watch.ReplicasAsync(Repaired, Cancellation);
-        if (whyYellow is not null) session.Warn(whyYellow);
+        if (Repaired.Count > 0) await session.Watch.ReplicasAsync(Repaired, session.Warn, Cancellation);
     }
 
     /// <summary>Returns an error with a next step for each index that was not repaired, or null if all were.</summary>

@@ -258,8 +258,7 @@ internal sealed class RestoreSession
     public async Task AwaitReplicasAsync(RestorePlans plans)
     {
         var restored = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As);
-        var whyYellow = await Watch.ReplicasAsync(restored, Cancellation);
-        if (whyYellow is not null) Warn(whyYellow);
+        await Watch.ReplicasAsync(restored, Warn, Cancellation);
     }
 
     public async Task ClearRecordAsync()

@@ -23,7 +23,7 @@ internal sealed class DeclaredNames(IndexStore store, SnapshotCatalogue catalogu
         async Task<string> ResolveAsync(string alias, IndexRecord record)
         {
             var candidates = RestoreSelection.Candidates(catalogue.All, request, oldestNodeVersion);
-            var newest = await catalogue.FindFirstAsync(candidates, each => HasCompleteCopy(each, record.Index), cancellation);
+            var newest = await catalogue.FindFirstAsync(candidates, each => each.HasCompleteCopy(record.Index), cancellation);
 
             // A newer index may have got the alias from an application, or from a run that was killed before it could record that.
             if (isOwnRepository && newest?.Started >= record.Since && IndicesIn(newest, alias, record).First() == record.Index)
@@ -44,9 +44,6 @@ internal sealed class DeclaredNames(IndexStore store, SnapshotCatalogue catalogu
                 Remedy.Join(choices));
         }
     }
-
-    private static bool HasCompleteCopy(SnapshotContent snapshot, string index) =>
-        snapshot.Indices.Contains(index) && snapshot.Failures.All(failure => failure.Index != index);
 
     private static IEnumerable<string> IndicesIn(SnapshotContent snapshot, string alias, IndexRecord record) =>
         snapshot.Indices.Where(index => index == record.Index || IndexRecord.IsVersionOf(alias, index)).OrderDescending(IndexSeries.ByAge);

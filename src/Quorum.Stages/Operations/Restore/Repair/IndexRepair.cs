@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Running;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -256,10 +257,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
 
     private StageException MismatchError(string copy)
     {
-        var close = Advice.To("Curl", $"/{name}/_close")
-            .With("--curl-method", "POST")
-            .With("--curl-as", "elastic")
-            .With("--confirm", context.ClusterName);
+        var close = Superuser.Curl("POST", $"/{name}/_close").With("--confirm", context.ClusterName);
         return new(
             $"Index {name} differs from the temporary copy {copy} from which it was restored, so the repair has failed. "
                 + "The copy is kept, and writes to the index are still refused.",

@@ -102,7 +102,7 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
             .Where(snapshot => snapshot.EndTimeInMillis >= created && IsRequested(snapshot.Snapshot, snapshotName))
             .OrderByDescending(snapshot => snapshot.Snapshot == snapshotName)
             .ThenByDescending(snapshot => snapshot.StartTimeInMillis);
-        var newest = await snapshots.FindFirstAsync(selected, snapshot => HasCompleteCopy(snapshot, index.Name), cancellation);
+        var newest = await snapshots.FindFirstAsync(selected, each => each.IsRestorable && each.HasCompleteCopy(index.Name), cancellation);
         await snapshots.RequireNewestReadableAsync(snapshotName, newest, cancellation);
         if (newest is null) return null;
 
@@ -110,11 +110,6 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         var shards = detailed[0].IndexDetails.GetValueOrDefault(index.Name)?.ShardCount;
         return index["index.number_of_shards"] == $"{shards}" ? detailed[0] : null;
     }
-
-    private static bool HasCompleteCopy(SnapshotContent snapshot, string index) =>
-        snapshot.IsRestorable
-        && snapshot.Indices.Contains(index)
-        && snapshot.Failures.All(failure => failure.Index != index);
 
     private static bool IsRequested(string snapshot, string? snapshotName)
     {

@@ -262,9 +262,7 @@ internal sealed class RestorePlan
     private IEnumerable<Problem> VersionProblems()
     {
         var version = ElasticsearchVersion.Parse(Snapshot.Version);
-        var isTooNew = version > _target.Oldest;
-        var isTooOld = version.IsKnown && version.Major < _target.Oldest.Major - 1;
-        if (isTooNew || isTooOld)
+        if (!_target.Oldest.CanRestore(version))
             yield return new(
                 $"the snapshot was taken by Elasticsearch {Snapshot.Version}, but this cluster has nodes of version {_target.Oldest}",
                 $"restore the snapshot into a cluster of {version} or later, up to {version.Major + 1}.x");

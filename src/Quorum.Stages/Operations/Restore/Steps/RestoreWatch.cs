@@ -28,9 +28,11 @@ internal sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IPr
                 why, $"fix the cause and delete the partly restored index or data stream if it still exists, then {Advice.Rerun}");
     }
 
-    /// <returns>The reason why a replica is unassigned, or null if all replicas have started.</returns>
-    public Task<string?> ReplicasAsync(IEnumerable<string> indices, CancellationToken cancellation) =>
-        WaitAsync([.. indices], primary: false, cancellation);
+    /// <param name="warn">Receives the reason why a replica is unassigned, unless all replicas start.</param>
+    public async Task ReplicasAsync(IEnumerable<string> indices, Action<string> warn, CancellationToken cancellation)
+    {
+        if (await WaitAsync([.. indices], primary: false, cancellation) is { } whyYellow) warn(whyYellow);
+    }
 
     private async Task<string?> WaitAsync(HashSet<string> indices, bool primary, CancellationToken cancellation)
     {

@@ -37,6 +37,9 @@ internal sealed record SnapshotContent(string Snapshot, string State, IReadOnlyL
 
     /// <summary>True if the snapshot has ended in a state from which its complete indices can be restored.</summary>
     internal bool IsRestorable => IsSuccessful || IsPartial;
+
+    /// <summary>True if the snapshot has the index, and saved all of its shards.</summary>
+    internal bool HasCompleteCopy(string index) => Indices.Contains(index) && Failures.All(failure => failure.Index != index);
 }
 
 internal sealed record FeatureState(string FeatureName, IReadOnlyList<string> Indices);
