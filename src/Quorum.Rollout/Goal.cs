@@ -102,12 +102,7 @@ internal sealed class Goal
     public string Names(SlotSet slots) => string.Join(", ", NamesOf(slots));
 
     /// <summary>Slot names in order.</summary>
-    public IReadOnlyList<string> NamesOf(SlotSet slots)
-    {
-        var names = new List<string>(slots.Count);
-        foreach (var slot in slots) names.Add(Slots[slot].Name);
-        return names;
-    }
+    public IReadOnlyList<string> NamesOf(SlotSet slots) => [.. slots.AsEnumerable().Select(slot => Slots[slot].Name)];
 
     /// <summary>The way back: touched slots to what they ran before, all others stay as they are.</summary>
     public Goal Back(RollRecord record) => new(ClusterName, Slots.Select((slot, index) =>

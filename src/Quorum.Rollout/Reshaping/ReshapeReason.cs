@@ -83,7 +83,7 @@ internal static class ReshapeReason
     private static string DescribeRemaining(ReshapeView view, SlotSet slots)
     {
         var (copies, bytes) = view.ShardLoadOf(slots);
-        var slotsWithCopies = slots.Where(slot => view.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
+        var slotsWithCopies = view.WithCopies(slots);
         return $"{Count(copies, "shard copy", "shard copies")} ({Size(bytes)}) left on {view.Goal.Names(slotsWithCopies)}";
     }
 }

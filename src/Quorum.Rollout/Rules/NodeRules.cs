@@ -26,16 +26,8 @@ internal static class NodeRules
     }
 
     /// <summary>Slots whose node is not the one that is expected there.</summary>
-    internal static SlotSet BesideTheirData(RollView view, SlotSet slots)
-    {
-        var others = SlotSet.Empty;
-        foreach (var slot in slots)
-        {
-            var (expected, node) = (view.Record.NodeOf(slot), view.Cluster.Nodes[slot]);
-            if (expected is not null && node?.Id.StartsWith(expected, StringComparison.Ordinal) == false) others |= SlotSet.Of(slot);
-        }
-        return others;
-    }
+    internal static SlotSet BesideTheirData(RollView view, SlotSet slots) => slots.Where(slot =>
+        view.Record.NodeOf(slot) is { } expected && view.Cluster.Nodes[slot]?.Id.StartsWith(expected, StringComparison.Ordinal) == false);
 
     /// <summary>A revision that takes a role from one slot takes it from all, and the last master would go with it.</summary>
     public static Obstacle? PlannedRoles(RollView view, SlotSet set)
@@ -60,14 +52,10 @@ internal static class NodeRules
     /// <summary>Slots that got their revision in this roll and do not do their part. The plan says nothing of older revisions.</summary>
     internal static SlotSet WithOtherRoles(RollView view)
     {
-        var others = SlotSet.Empty;
-        if (view.Record.Direction == RollDirection.Back || view.Goal.Refreshes) return others;
-        foreach (var slot in view.Up & view.Record.TouchedSlots)
-        {
-            if (view.Cluster.Nodes[slot] is { } node && Duties(node.Roles) != Duties(view.Goal.Slots[slot].Roles))
-                others |= SlotSet.Of(slot);
-        }
-        return others;
+        if (view.Record.Direction == RollDirection.Back || view.Goal.Refreshes) return SlotSet.Empty;
+
+        var restarted = view.Up & view.Record.TouchedSlots;
+        return restarted.Where(slot => view.Cluster.Nodes[slot] is { } node && Duties(node.Roles) != Duties(view.Goal.Slots[slot].Roles));
     }
 
     // Tiers and other roles may differ: a shard that is left without a node shows in the cluster's health.
