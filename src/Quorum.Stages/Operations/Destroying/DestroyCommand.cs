@@ -63,7 +63,8 @@ internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Com
         // Record in SSM that Destroy has begun. Quorum's AWS SDK clients do this before their first write, but Destroy's first change may
         // go through Pulumi, which bypasses those clients.
         await run.Work.BeforeWriteAsync(Change.Prepares);
-        try
+        const string permissions = "ecs:DeleteService, ecs:DeregisterContainerInstance, ecs:Describe*, ecs:List*, ssm:DeleteParameter";
+        return await AwsFailures.Explain("The cluster could not be taken down", permissions, async () =>
         {
             var outcome = await teardown.RunAsync(plan, StopClusterAsync, RecordDataDeletionAsync, run.Cancellation);
 
@@ -77,14 +78,7 @@ internal sealed record DestroyCommand(string? DeleteData, string? Confirm) : Com
             var report = await ListRemainingResourcesAsync(run, keptResources, plan.Kept, "remains");
             foreach (var line in report.HowToDelete()) run.Output.Say(line);
             return outcome;
-        }
-        catch (Exception e) when (e.IsPortFailure)
-        {
-            const string permissions =
-                "ecs:DeleteService, ecs:DeregisterContainerInstance, ecs:Describe*, ecs:List*, ssm:DeleteParameter";
-            throw new StageException(
-                $"The cluster could not be taken down: {e.Message}", AwsFailures.WayOut(e, permissions), e);
-        }
+        });
 
         async Task StopClusterAsync()
         {
