@@ -19,14 +19,7 @@ internal readonly record struct SlotSet(UInt128 Bits)
 
     public static SlotSet Of(int slot) => new(UInt128.One << slot);
 
-    public static SlotSet Of(params ReadOnlySpan<int> slots)
-    {
-        var set = Empty;
-        foreach (var slot in slots) set |= Of(slot);
-        return set;
-    }
-
-    public static SlotSet Of(IEnumerable<int> slots) => slots.Aggregate(Empty, (set, slot) => set | Of(slot));
+    public static SlotSet Of(params IEnumerable<int> slots) => slots.Aggregate(Empty, (set, slot) => set | Of(slot));
 
     /// <summary>Slots 0 to <paramref name="count"/> - 1.</summary>
     public static SlotSet All(int count) => Of(Enumerable.Range(0, count));
