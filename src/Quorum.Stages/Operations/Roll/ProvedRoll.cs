@@ -26,6 +26,15 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 {
     private readonly RollProof _proof = new(context, cluster);
 
+    /// <summary>Rolls the cluster as a step of the running command.</summary>
+    /// <param name="policy">Null for the policy that the command's settings ask for.</param>
+    public static Task<StageRun<RolledCluster>> RunStepAsync(
+        CommandRun run, ProvisionedCluster cluster, string stage, Goal goal, Policy? policy = null)
+    {
+        policy ??= RollPolicies.For(run.Settings);
+        return new ProvedRoll(run.Context, cluster).RunAsync(stage, goal, policy, run.Progress, run.Cancellation);
+    }
+
     /// <param name="stage">The stage name for the outcome.</param>
     /// <exception cref="RollEndedException">The roll was rolled back, halted or superseded.</exception>
     /// <exception cref="StageException">

@@ -31,9 +31,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var selection = await ChooseAsync(run, cluster);
 
-        var roll = new ProvedRoll(run.Context, cluster);
-        var policies = RollPolicies.For(run.Settings);
-        var (outcome, rolled) = await roll.RunAsync(Name, selection.Goal, policies, run.Progress, run.Cancellation);
+        var (outcome, rolled) = await ProvedRoll.RunStepAsync(run, cluster, Name, selection.Goal);
         run.Results.Roll.Last = rolled;
 
         // Replace the bastion last, because the roll connects to the cluster through it.

@@ -29,7 +29,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
 
         // The previous revision has the same configuration, so an automatic rollback would only restart the slots again.
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
-        var (outcome, rolled) = await new ProvedRoll(run.Context, cluster).RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
+        var (outcome, rolled) = await ProvedRoll.RunStepAsync(run, cluster, Name, goal, policy);
         run.Results.Roll.Last = rolled;
         return outcome;
     }

@@ -40,8 +40,7 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
     {
         var names = Words.List(slots.Select(slot => slot.Name));
         run.Progress.Report(new("instances", $"restarting {names} {Reason}"));
-        var roll = new ProvedRoll(run.Context, cluster);
-        var moved = await roll.RunAsync(stage, await GoalAsync(slots), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+        var moved = await ProvedRoll.RunStepAsync(run, cluster, stage, await GoalAsync(slots));
 
         // The slots now run On-Demand, so record that in the Pulumi stack. If the user ran only RollService, which must not change the
         // infrastructure, leave this to the next ProvisionInfra.

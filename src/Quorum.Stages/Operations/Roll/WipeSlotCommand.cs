@@ -51,8 +51,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
             $"{SlotToWipe} could not be wiped", Permissions, () => WipeAsync(run, cluster));
 
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
-        var roll = new ProvedRoll(run.Context, cluster);
-        var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
+        var (outcome, rolled) = await ProvedRoll.RunStepAsync(run, cluster, Name, goal, policy);
         run.Results.Roll.Last = rolled;
 
         var version = $"{SlotIn(goal).Version}";

@@ -148,8 +148,7 @@ internal sealed record RenewDueCommand : Command
         async Task<StageRun<RolledCluster>> RollRenewedAsync()
         {
             var goal = await running.RenewedGoalAsync(run.Cancellation);
-            var roll = new ProvedRoll(run.Context, cluster);
-            return await roll.RunAsync(Name, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+            return await ProvedRoll.RunStepAsync(run, cluster, Name, goal);
         }
     }
 }

@@ -75,10 +75,9 @@ internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedClu
 
         var goal = await types.WithNewInstancesAsync(
             await _running.ResizedGoalAsync(slotsToResize, run.Cancellation), slotsToResize, run.Cancellation);
-        var roll = new ProvedRoll(run.Context, cluster);
         return await journal.RecordAsync(
             [journal.SlotsStep(deployment)],
-            () => roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation),
+            () => ProvedRoll.RunStepAsync(run, cluster, stage, goal),
             run.Cancellation);
     }
 

@@ -127,9 +127,8 @@ internal sealed class RollbackRun(
         if (unlisted is not null) await new RollbackPoints(cluster).SaveAsync(unlisted, run.Cancellation);
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
-        var roll = new ProvedRoll(run.Context, cluster);
         return await new RollRecorder(cluster).RecordAsync(
-            [HistoryStep()], () => roll.RunAsync(stage, goal, policy, run.Progress, run.Cancellation), run.Cancellation);
+            [HistoryStep()], () => ProvedRoll.RunStepAsync(run, cluster, stage, goal, policy), run.Cancellation);
     }
 
     private static Remedy CopySecretRemedy(Remedy earlierSteps, KeyValuePair<string, long> secret) =>

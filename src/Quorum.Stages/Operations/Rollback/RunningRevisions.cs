@@ -29,10 +29,9 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
     {
         var goal = await KeepRollbackAsync(await RenewedGoalAsync(run.Cancellation), run.Cancellation);
-        var roll = new ProvedRoll(run.Context, cluster);
         return await new RollRecorder(cluster).RecordAsync(
             [new(StepKind.Nodes, StepState.Planned) { KeepsEarlier = true }],
-            () => roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation),
+            () => ProvedRoll.RunStepAsync(run, cluster, stage, goal),
             run.Cancellation);
     }
 
