@@ -8,6 +8,8 @@ namespace Quorum.Testing;
 /// </param>
 internal sealed record SampleCluster(string Name, string NodeGroups, int Indices, int Users = 0, int Teams = 0, int Snapshots = 1)
 {
+    private const string IndexFile = """{ "mappings": { "properties": { "title": { "type": "text" }, "year": { "type": "integer" } } } }""";
+
     public static SampleCluster Small { get; } = new("small", """{ "data": { "PerZone": 2 } }""", Indices: 0);
 
     /// <summary>30 slots in four groups.</summary>
@@ -25,6 +27,12 @@ internal sealed record SampleCluster(string Name, string NodeGroups, int Indices
     /// <summary>12 slots that many teams share, so that the folder <c>cluster/</c> is large.</summary>
     public static SampleCluster Shared { get; } = new("shared", """{ "data": { "PerZone": 4 } }""", Indices: 40, Teams: 40, Snapshots: 30);
 
+    /// <summary>9 slots whose indices are declared in <c>cluster/indices</c>.</summary>
+    public static SampleCluster Declared { get; } =
+        new("declared", """{ "data": { "PerZone": 3 } }""", Indices: 0, Teams: 5) { DeclaredIndices = 150 };
+
+    public int DeclaredIndices { get; init; }
+
     public IEnumerable<string> IndexNames => Enumerable.Range(1, Indices).Select(number => $"tenant-{number:0000}");
 
     /// <summary>The files of the folder <c>cluster/</c>, by their paths in the checkout.</summary>
@@ -35,7 +43,10 @@ internal sealed record SampleCluster(string Name, string NodeGroups, int Indices
             var teams = Enumerable.Range(1, Teams).Select(number => $"team{number}").ToList();
             var users = Enumerable.Range(1, Users).Select(number => $"user{number}:\n  roles: [viewer]\n");
             var shippers = teams.Select(team => $"{team}:\n  append: [\"{team}-*\"]\n  api_key: true\n");
-            return Users + Teams == 0 ? [] : [("cluster/users.yml", string.Concat(users.Concat(shippers))), .. teams.SelectMany(FilesOf)];
+            var indices = Enumerable.Range(1, DeclaredIndices).Select(number => ($"cluster/indices/catalog{number}.json", IndexFile));
+            return Users + Teams == 0
+                ? indices
+                : [("cluster/users.yml", string.Concat(users.Concat(shippers))), .. teams.SelectMany(FilesOf), .. indices];
         }
     }
 

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Bench;
 
-/// <summary>Measures each routine target on a small cluster and two large ones, directly and through the tunnel.</summary>
+/// <summary>Measures each routine target on a small cluster and three large ones, directly and through the tunnel.</summary>
 internal static class EveryTarget
 {
     private const string Heading = "Requests in a row, with 30 simulated nodes, 300 indices and 100 users";
@@ -14,7 +14,7 @@ internal static class EveryTarget
     private const string Header = "| target | cluster | requests in a row | all requests | CPU seconds | peak MB | seconds |\n"
         + "|---|---|---:|---:|---:|---:|---:|";
 
-    private static readonly SampleCluster[] Clusters = [SampleCluster.Small, SampleCluster.Large, SampleCluster.Shared];
+    private static readonly SampleCluster[] Clusters = [SampleCluster.Small, SampleCluster.Large, SampleCluster.Shared, SampleCluster.Declared];
 
     private static readonly Target[] Targets =
     [
@@ -31,6 +31,9 @@ internal static class EveryTarget
         new("`Snapshot --snapshot-list`", "Snapshot --snapshot-list"),
         new("`Snapshot`", "Snapshot"),
         new("`RestoreDrill`", $"RestoreDrill --drill-index {Lab.Books}"),
+        new("`Deploy` that adds a field to every index", "Deploy", Change: DataChanges.AddAFieldToEveryIndexAsync),
+        new("`Deploy` that rebuilds an empty index", "Deploy", Change: DataChanges.ChangeATypeAsync),
+        new("`Deploy` with a consent to a retention", "Deploy", Change: DataChanges.DeleteAStreamSoonerAsync),
     ];
 
     public static async Task RunAsync(Measurements bench)
@@ -42,11 +45,10 @@ internal static class EveryTarget
         {
             await using var sandbox = new Sandbox(bench.Root);
             await SetUpAsync(sandbox, cluster);
-            foreach (var target in Targets)
+            foreach (var target in Targets.Where(each => each.Change is null || cluster == SampleCluster.Declared))
             {
-                var words = target.Command.Split(' ');
-                List<Costs> costs = [await sandbox.CostsAsync([.. words, "--cluster-access", "direct"])];
-                if (hasPlugin) costs.Add(await sandbox.CostsAsync([.. words, "--cluster-access", "ssm", "--session-plugin", plugin]));
+                List<Costs> costs = [await MeasureAsync(sandbox, target, round: 1, "direct")];
+                if (hasPlugin) costs.Add(await MeasureAsync(sandbox, target, round: 2, "ssm", "--session-plugin", plugin));
 
                 lines.Add((target, LineOf(target, cluster, costs)));
                 if (cluster == SampleCluster.Large && target.Aim is not null)
@@ -59,11 +61,17 @@ internal static class EveryTarget
         bench.AddTable($"{caption}\n\n{Header}\n{string.Join('\n', byTarget)}");
     }
 
+    private static async Task<Costs> MeasureAsync(Sandbox sandbox, Target target, int round, params string[] access)
+    {
+        var options = target.Change is null ? [] : await target.Change(sandbox, round);
+        return await sandbox.CostsAsync([.. target.Command.Split(' '), .. options, "--cluster-access", .. access]);
+    }
+
     private static string LineOf(Target target, SampleCluster cluster, List<Costs> costs)
     {
         string[] cells =
         [
-            cluster == Clusters[0] ? target.Label : "",
+            cluster == Clusters[0] || target.Change is not null ? target.Label : "",
             cluster.Name,
             Cell(each => $"{each.RequestsInARow}"),
             Cell(each => $"{each.Requests}"),
@@ -114,5 +122,6 @@ internal static class EveryTarget
     }
 
     /// <param name="Aim">The most requests in a row that the target should need on the large cluster.</param>
-    private sealed record Target(string Label, string Command, int? Aim = null);
+    /// <param name="Change">Edits <c>cluster/</c> before each run.</param>
+    private sealed record Target(string Label, string Command, int? Aim = null, DataChanges.Change? Change = null);
 }
