@@ -6,15 +6,12 @@ namespace Quorum.Features.Snapshots;
 
 /// <summary>
 /// Reads the <see cref="IndexDigest"/> of many indices. Small indices are read concurrently. Large ones are read one at a time, because a
-/// checksum keeps the id of each document in memory, also on the small bastion.
+/// checksum keeps the id of each document in memory, also on the small bastion. An index that has been deleted is left out.
 /// </summary>
 /// <param name="onReading">Receives the name of each index that is about to be read, and the share of the work that is done.</param>
 internal sealed class IndexDigests(ElasticsearchClient client, Action<string, double> onReading, CancellationToken cancellation)
 {
     private const long MaxConcurrentDocuments = IndexDigest.MostDocuments / Concurrently.MaxRequests;
-
-    /// <summary>True to leave out an index that does not exist, instead of failing.</summary>
-    public bool SkipsDeleted { get; init; }
 
     /// <param name="needsChecksum">Selects the indices that get a checksum whatever the budget.</param>
     /// <param name="budget">The number of documents to read from all other indices. Those that do not fit are only counted.</param>
@@ -50,7 +47,7 @@ internal sealed class IndexDigests(ElasticsearchClient client, Action<string, do
                 if (digest.Sha256 != "") Interlocked.Increment(ref finishedCount);
                 return digest;
             }
-            catch (ElasticsearchException failure) when (SkipsDeleted && failure.Type == "index_not_found_exception")
+            catch (ElasticsearchException failure) when (failure.Type == "index_not_found_exception")
             {
                 return null;
             }

@@ -37,7 +37,7 @@ internal static class SnapshotChecksums
             if (bytes <= MaxBytes) largest.Add(index);
         }
 
-        var digests = new IndexDigests(reader, (index, _) => progress.Report(new(index, "reading")), cancellation) { SkipsDeleted = true };
+        var digests = new IndexDigests(reader, (index, _) => progress.Report(new(index, "reading")), cancellation);
         var before = await digests.ReadAsync(largest, needsChecksum: _ => true);
         var checksums = before.ToDictionary(each => each.Key, string? (each) => Text(each.Value));
         var snapshot = await snapshots.TakeAsync("manual", null, progress, cancellation, checksums);

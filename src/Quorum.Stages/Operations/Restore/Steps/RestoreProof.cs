@@ -24,7 +24,7 @@ internal sealed record RestoreProof(string Index, IndexDigest Digest, string? Ag
         long maxDocuments = MaxDocuments)
     {
         var readable = await ReadableIndicesAsync(client, cancellation);
-        var reader = new IndexDigests(client, ReportReading, cancellation) { SkipsDeleted = true };
+        var reader = new IndexDigests(client, ReportReading, cancellation);
         var recorded = plan.Indices.ToDictionary(index => index.As, index => SnapshotChecksums.Noted(plan.Snapshot, index.Name));
         var digests = await reader.ReadAsync([.. recorded.Keys], index => recorded[index] is not null, maxDocuments);
         var existing = plan.Indices.Where(index => digests.ContainsKey(index.As)).ToList();

@@ -42,9 +42,9 @@ public sealed class AdvisedCommitTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterANewReleaseHasProvisioned_NeverSwitchesToTheOlderOne(string? release)
     {
-        Team.RewriteRecord(text => RecordWithRelease(release, text));
-        using var context = new StageContext(Lab.Settings, Lab.Clock);
-        if (release is null) await context.Records.WriteAsync(RecordName.DeployedCommit, Team.Head, Lab.Cancellation);
+        if (release is null) await KeepOnlyTheCommitAsync();
+        else Team.RewriteRecord(text => RecordWithRelease(release, text));
+
         var updateCommit = await Team.PushAsync();
         await Lab.MustAsync("ProvisionInfra");
         await Team.PushAsync();
@@ -131,10 +131,15 @@ public sealed class AdvisedCommitTests : LabScenario
         Assert.DoesNotContain("git switch", (await Lab.RunAsync("Status")).Output);
     }
 
-    private static string RecordWithRelease(string? release, string text)
+    private async Task KeepOnlyTheCommitAsync()
     {
-        if (release is null) return "{}";
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        await context.Records.DeleteAsync(RecordName.Deployed, Lab.Cancellation);
+        await context.Records.WriteAsync(RecordName.DeployedCommit, Team.Head, Lab.Cancellation);
+    }
 
+    private static string RecordWithRelease(string release, string text)
+    {
         var record = JsonNode.Parse(text)!;
         foreach (var part in (string[])["stack", "nodes", "definitions"]) record[part]!["release"] = release;
         return record.ToJsonString();
