@@ -34,6 +34,7 @@ public sealed partial class WorkflowTests
         ["long-tests.yml: scenarios"] = Read,
         ["long-tests.yml: tests"] = Read,
         ["long-tests.yml: trials"] = Read,
+        ["mutation.yml: mutate"] = Read,
         ["official-images.yml: upgrade"] = Read,
         ["plan.yml: plan"] = Role,
         ["plan-change.yml: change"] = Read,
