@@ -43,12 +43,14 @@ jq --slurpfile area "$area" --slurpfile tests "$output/tests.json" '."stryker-co
 }' "$copy/tests/mutation/stryker-config.json" >stryker-config.json
 dotnet tool exec --yes dotnet-stryker@5.1.0 -- --skip-version-check --output "$output" "$@"
 
+# If a mutant leaves a pattern's variable unassigned, Stryker drops all mutants of that method. They count as not compiled.
 jq -r --arg name "$name" '
   def count(states): map(select(.status | IN(states))) | length;
   def score: "\(count("Killed", "Timeout")) of \(count("Killed", "Timeout", "Survived", "NoCoverage"))";
-  def row($file): "| \($file) | \(score) | \(count("Survived")) | \(count("NoCoverage")) |";
+  def row($file): "| \($file) | \(score) | \(count("Survived")) | \(count("NoCoverage")) | \(count("CompileError")) |";
   [.files[].mutants[]] as $all
-  | if ($all | count("Killed", "Survived")) == 0 then "No mutant of \($name) was tested.\n" | halt_error(1) end
-  | "### Mutants of \($name): \($all | score) killed\n\n| file | killed | survived | not reached |\n| --- | --- | --- | --- |",
+  | if ($all | count("Killed", "Survived")) == 0 then "No mutant of \($name) was tested.\n" | halt_error(1) else . end
+  | "### Mutants of \($name): \($all | score) killed\n",
+    "| file | killed | survived | not reached | not compiled |\n| --- | --- | --- | --- | --- |",
     (.files | to_entries[] | (.key | sub(".*/"; "")) as $file | .value.mutants | row($file))
 ' "$output/reports/mutation-report.json" | tee -a "${GITHUB_STEP_SUMMARY:-/dev/null}"
