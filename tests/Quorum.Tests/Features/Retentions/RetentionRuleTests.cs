@@ -50,6 +50,17 @@ public sealed class RetentionRuleTests
         static RetentionTerms Terms(string fields) => RetentionTerms.OfSnapshotPolicy(Values("retention.", fields));
     }
 
+    [Theory]
+    [InlineData("expire_after=7d", true)]
+    [InlineData("expire_after=7d max_count=9", false)]
+    [InlineData("expire_after=7d min_count=2", false)]
+    public void Schedule_Changed_IsHarmlessOnlyIfNoCountLimitsTheSnapshots(string retention, bool isHarmless)
+    {
+        Assert.Equal(isHarmless, GoverningChange.Between("slm-own", "", Terms("1d"), Terms("1h")) is null);
+
+        RetentionTerms Terms(string schedule) => new(Values("retention.", retention).Append(new("schedule", schedule)));
+    }
+
     [Fact]
     public void Name_DependsOnTheIdAndBothValuesButNotOnTheirSpelling()
     {
