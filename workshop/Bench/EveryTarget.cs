@@ -14,7 +14,8 @@ internal static class EveryTarget
     private const string Header = "| target | cluster | requests in a row | all requests | CPU seconds | peak MB | seconds |\n"
         + "|---|---|---:|---:|---:|---:|---:|";
 
-    private static readonly SampleCluster[] Clusters = [SampleCluster.Small, SampleCluster.Large, SampleCluster.Shared, SampleCluster.Declared];
+    private static readonly SampleCluster[] Clusters =
+        [SampleCluster.Small, SampleCluster.Large, SampleCluster.Shared, SampleCluster.Declared];
 
     private static readonly Target[] Targets =
     [

@@ -116,7 +116,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
         // Nuke also stops without a failed target, for example if a target lacks a parameter that it requires.
         var notRun = TargetsThatAre(ExecutionStatus.NotRun);
-        var isRefusedByNuke = notRun is not [] && display.Failure is "";
+        var hasFailed = display.Failure is not "" || display.Outcomes.Exists(outcome => outcome.Result == StageResult.Incomplete);
+        var isRefusedByNuke = notRun is not [] && !hasFailed;
         var why = RedactedLog.Failures.GetValueOrDefault("")?.Message ?? "its log says why";
         if (isRefusedByNuke) display.AddFailure($"The build stopped before {notRun[0]}: {why}");
 

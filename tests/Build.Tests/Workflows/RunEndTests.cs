@@ -43,6 +43,11 @@ public sealed class RunEndTests
         await RequireAsync(lab, "failure", OwnTarget, (Failure, "failed", "completed, but Migrate failed"));
         await RequireAsync(lab, "one signal", OwnTarget, (Terminated, "interrupted", "completed, but Migrate was interrupted"));
         await RequireAsync(lab, "two signals", OwnTarget, (Terminated, "interrupted", "completed, but Migrate was interrupted"));
+
+        lab.Copy.Write("cluster/indices/cities.json", """{ "settings": { "number_of_shards": 1 } }""");
+        await lab.MustAsync("Deploy");
+        lab.Copy.Write("cluster/indices/cities.json", """{ "settings": { "number_of_shards": 2 } }""");
+        await RequireAsync(lab, "missing consent", OwnTarget, (Failure, "incomplete", "completed, but a part was left undone"));
     });
 
     [Fact]
@@ -120,6 +125,7 @@ public sealed class RunEndTests
         var (succeeded, headline) = ((bool)result["succeeded"]!, $"{result["headline"]}");
         TestContext.Current.TestOutputHelper!.WriteLine($"{way} at \"{mark}\": {run.ExitCode}, {result["failureKind"]}, {headline}");
         Assert.True(succeeded == (run.ExitCode == 0), run.All);
+        Assert.DoesNotContain("The build stopped", $"{result["failure"]}");
         Assert.Contains(headline, File.ReadAllText(lab.PathOf("artifacts/report.html")));
         Assert.StartsWith(succeeded ? "## ✅" : "## ❌", File.ReadAllText(summary).Replace("⚠️", "✅"));
         Assert.Matches($"result<<.*\n{(succeeded ? "succeeded" : "failed")}\n", File.ReadAllText(outputs));

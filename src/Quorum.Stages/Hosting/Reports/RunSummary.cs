@@ -11,13 +11,13 @@ namespace Quorum.Hosting.Reports;
 /// </summary>
 internal static class RunSummary
 {
-    private const int StageWidth = 16, ResultWidth = 9, TimeWidth = 10;
+    private const int StageWidth = 16, ResultWidth = 10, TimeWidth = 10;
 
     /// <param name="redaction">Hides secrets in the output. If null, the process-wide instance is used.</param>
     public static void WriteStage(IAnsiConsole console, StageOutcome stage, Redaction? redaction = null)
     {
         redaction ??= Redaction.Shared;
-        var columns = $"{stage.Stage,-StageWidth} {stage.Result,-ResultWidth} {Durations.Text(stage.Duration),TimeWidth}  ";
+        var columns = $"{stage.Stage,-StageWidth} {stage.Result,-ResultWidth}{Durations.Text(stage.Duration),TimeWidth}  ";
         var summary = stage.Result == StageResult.Failed ? "" : LiveProgress.SingleLine(redaction.Apply(stage.Summary));
         console.SayWithColour((columns + summary).TrimEnd(), $"{stage.Result}", Colour(stage.Result), indent: columns.Length);
         foreach (var (name, text) in stage.Facts.Where(fact => fact.Key is StageOutcome.Warning or CapacityReport.FactLabel))
