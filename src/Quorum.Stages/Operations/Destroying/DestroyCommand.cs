@@ -10,7 +10,6 @@ using Quorum.Base.Stack.Graph;
 using Quorum.Features.Images;
 using Quorum.Features.Status;
 using Quorum.Foundation;
-using Quorum.Rollout;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Operations.Destroying;

@@ -2,7 +2,6 @@ using System.Globalization;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Cluster.Security;
-using Quorum.Base.Input.Settings;
 using Quorum.Base.Running;
 using Quorum.Features.Snapshots;
 using Quorum.Foundation;

@@ -1,7 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
-using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
 using Quorum.Features.Certificates;
 using Quorum.Features.Declarations;

@@ -1,6 +1,5 @@
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
-using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
 using Quorum.Features.Certificates;
 using Quorum.Features.History;

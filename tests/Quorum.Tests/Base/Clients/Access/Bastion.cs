@@ -4,7 +4,6 @@ using System.Net;
 using System.Reflection;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Base.Clients.Access;
 using Quorum.Foundation;
 
 namespace Quorum.Tests.Base.Clients.Access;
