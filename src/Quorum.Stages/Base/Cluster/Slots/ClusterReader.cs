@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Rollout;
@@ -9,9 +10,7 @@ using Quorum.Rollout.Rules;
 
 namespace Quorum.Base.Cluster.Slots;
 
-/// <summary>
-/// Reads everything from Elasticsearch that a roll needs to choose its next step. Optional data that cannot be read is noted as missing.
-/// </summary>
+/// <summary>Reads everything from Elasticsearch that a roll needs to choose its next step.</summary>
 /// <param name="slotOfId">The slot of each node id seen so far. Elasticsearch reports only the id of a node that has left.</param>
 internal sealed class ClusterReader(
     ElasticsearchClient client, Goal goal, ConcurrentDictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
@@ -38,7 +37,7 @@ internal sealed class ClusterReader(
 
         return unreadableSnapshot with
         {
-            ShutdownRecords = RecordsOf(await ReadOptional(client.ShutdownsAsync(cancellation))),
+            ShutdownRecords = RecordsOf(await ReadShutdownsAsync(cancellation)),
             Settings = withAllocation ? (await client.SettingsAsync(cancellation)).Layers : unreadableSnapshot.Settings,
         };
     }
@@ -50,8 +49,8 @@ internal sealed class ClusterReader(
         var nodesRead = client.NodeListAsync(cancellation);
         var tableRead = table.ReadAsync(client, goal, cancellation);
         var settingsRead = Settings.ReadAsync(client, at, cancellation);
-        var statsRead = ReadOptional(client.StatsAsync(cancellation)!);
-        var shutdownsRead = ReadOptional(client.ShutdownsAsync(cancellation));
+        var statsRead = client.StatsAsync(cancellation);
+        var shutdownsRead = ReadShutdownsAsync(cancellation);
         var snapshots = client.RunningSnapshotsAsync(cancellation);
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots);
         var ((health, reachedMaster), (layout, shards, tableNode)) = (await healthRead, await tableRead);
@@ -112,7 +111,7 @@ internal sealed class ClusterReader(
     private static HashSet<(string, int)>? UnsavedShardsOf(IReadOnlyList<RunningSnapshot> snapshots) =>
         snapshots.Any(snapshot => snapshot.UnsavedShards is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.UnsavedShards!)];
 
-    private NodeView?[] NodeViews(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, ClusterSettings settings)
+    private NodeView?[] NodeViews(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats> stats, ClusterSettings settings)
     {
         var low = DiskWatermark.Low(settings);
         var views = new NodeView?[goal.Slots.Length];
@@ -120,7 +119,7 @@ internal sealed class ClusterReader(
         {
             var slot = slotOfId[node.Id] = ShardTable.SlotOf(goal, node.Name);
             if (slot < 0) continue;
-            var disk = stats?.FirstOrDefault(each => each.Name == node.Name);
+            var disk = stats.FirstOrDefault(each => each.Name == node.Name);
             views[slot] = new NodeView(
                 node.Id, node.Name, node.Ip, ElasticsearchVersion.Parse(node.Version), Roles.Reported(node.Roles),
                 (disk?.DiskUsedPercent ?? double.NaN) / 100, node.Started, low.ShareOn(disk))
@@ -147,14 +146,14 @@ internal sealed class ClusterReader(
         return (voters, foreign, absent);
     }
 
-    /// <summary>Reads data that a roll can do without. Returns null if the cluster lacks the API or refuses the request.</summary>
-    private static async Task<T?> ReadOptional<T>(Task<T?> read) where T : class
+    /// <returns>Null if the cluster lacks the API or refuses it. A node that is only busy may have records, so its failure counts.</returns>
+    private async Task<IReadOnlyList<Clients.Elasticsearch.ShutdownRecord>?> ReadShutdownsAsync(CancellationToken cancellation)
     {
         try
         {
-            return await read;
+            return await client.ShutdownsAsync(cancellation);
         }
-        catch (ElasticsearchException e) when ((int?)e.Status is >= 400 and < 500 or 501)
+        catch (ElasticsearchException e) when (e.Status == HttpStatusCode.NotImplemented || (!e.IsTemporary && (int?)e.Status >= 400))
         {
             return null;
         }

@@ -1,5 +1,7 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
@@ -34,6 +36,7 @@ public sealed class ClusterReadingTests : IDisposable
         ["/_cat/master"] = new[] { new { node = "es-a1" } },
         ["/_cat/shards"] = new[] { new { index = "logs", shard = 0, prirep = "p", state = "STARTED", node = "es-a1", id = "n0" } },
         ["/_cluster/state/customs"] = new { },
+        ["/_nodes/stats/fs,jvm"] = new { nodes = new { } },
         [NodesPath] = NodeWith("data"),
         [LayoutPath] = State(1),
         [StateVersionPath] = State(1),
@@ -41,9 +44,12 @@ public sealed class ClusterReadingTests : IDisposable
 
     public ClusterReadingTests()
     {
-        _node = new(request => ResponseTo(request.Path) is { } answer
-            ? new(200, JsonSerializer.Serialize(answer))
-            : new(400, """{"error":"no handler found"}"""));
+        _node = new(request => ResponseTo(request.Path) switch
+        {
+            null => new(400, """{"error":"no handler found"}"""),
+            HttpStatusCode status => new((int)status, """{"error":"not now"}"""),
+            var answer => new(200, JsonSerializer.Serialize(answer)),
+        });
         _client = new(_http, [_node.Address]);
     }
 
@@ -80,6 +86,25 @@ public sealed class ClusterReadingTests : IDisposable
 
         static object Disk(string name, long total, long free) =>
             new { name, fs = new { total = new { total_in_bytes = total << 30, available_in_bytes = free << 30 } } };
+    }
+
+    [Theory]
+    [InlineData("/_nodes/stats/fs,jvm", HttpStatusCode.TooManyRequests)]
+    [InlineData("/_nodes/stats/fs,jvm", HttpStatusCode.Forbidden)]
+    [InlineData("/_nodes/shutdown", HttpStatusCode.TooManyRequests)]
+    public async Task Poll_WithoutTheDisksOrTheShutdownRecords_FailsInsteadOfPassingTheRules(string path, HttpStatusCode status)
+    {
+        _answers[path] = status;
+
+        Assert.Equal(status, (await Assert.ThrowsAsync<ElasticsearchException>(ReadAsync)).Status);
+    }
+
+    [Fact]
+    public async Task Poll_ByAUserWhoMayNotReadShutdownRecords_DoesWithoutThem()
+    {
+        _answers["/_nodes/shutdown"] = HttpStatusCode.Forbidden;
+
+        Assert.False((await ReadAsync()).ShutdownRecordsUsable);
     }
 
     [Theory]
