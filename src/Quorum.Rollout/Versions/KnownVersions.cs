@@ -32,7 +32,7 @@ internal sealed class KnownVersions
         ReadCommentHandling = JsonCommentHandling.Skip,
     };
 
-    private static readonly Lazy<KnownVersions> Shipped = new(ReadShipped);
+    private static readonly Lazy<KnownVersions> Shipped = new(() => Parse(typeof(KnownVersions).Assembly.ReadText(Resource)));
 
     private readonly ConcurrentDictionary<(ElasticsearchVersion From, ElasticsearchVersion To), ImmutableArray<KnownProblem>> _steps = new(
         );
@@ -219,12 +219,6 @@ internal sealed class KnownVersions
 
     private static bool IsWithin(ElasticsearchVersion version, string from, string to) =>
         version >= ElasticsearchVersion.Parse(from) && version <= ElasticsearchVersion.Parse(to);
-
-    private static KnownVersions ReadShipped()
-    {
-        using var reader = new StreamReader(typeof(KnownVersions).Assembly.GetManifestResourceStream(Resource)!);
-        return Parse(reader.ReadToEnd());
-    }
 
     private sealed record Document(
         string AsOf, IReadOnlyList<BadVersion> Versions, IReadOnlyList<BadStep> Steps, Releases Releases, Support? Support = null);

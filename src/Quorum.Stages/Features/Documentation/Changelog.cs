@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorum.Foundation;
 
 namespace Quorum.Features.Documentation;
 
@@ -20,14 +21,7 @@ internal sealed partial class Changelog(string text)
     /// </summary>
     private static readonly string[] HeadingsForEveryTeam = ["Do this first", "Do this once after the update"];
 
-    public static Changelog Packaged
-    {
-        get
-        {
-            using var reader = new StreamReader(typeof(Changelog).Assembly.GetManifestResourceStream(FileName)!);
-            return new(reader.ReadToEnd());
-        }
-    }
+    public static Changelog Packaged => new(typeof(Changelog).Assembly.ReadText(FileName));
 
     public string Text => text;
 

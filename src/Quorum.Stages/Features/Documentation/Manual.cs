@@ -82,7 +82,8 @@ internal sealed class Manual(IEnumerable<ManualPage> pages)
         }
 
         var names = package.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal));
-        return new([.. names.Select(name => ReadEmbedded(package, name)), changelog]) { IsTeamRepository = true };
+        var pages = names.Select(name => new ManualPage(name, package.ReadText(name)));
+        return new([.. pages, changelog]) { IsTeamRepository = true };
     }
 
     /// <param name="name">A page's name or path, or a target's name; without one, the pages are listed.</param>
@@ -93,12 +94,6 @@ internal sealed class Manual(IEnumerable<ManualPage> pages)
 
         var page = Find(name);
         return new TerminalMarkdown(width, link => DescribeLink(page, link)).Render(TextOf(page));
-    }
-
-    private static ManualPage ReadEmbedded(Assembly package, string name)
-    {
-        using var reader = new StreamReader(package.GetManifestResourceStream(name)!);
-        return new ManualPage(name, reader.ReadToEnd());
     }
 
     /// <summary>Returns the page's folder. The few pages outside the folders are listed among the guides.</summary>

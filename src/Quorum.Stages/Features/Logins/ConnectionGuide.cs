@@ -127,11 +127,8 @@ internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infr
             $"export {variable}=\"$({ShellSyntax.Posix.Write(CommandToRead(settings, infra, parameter))})\"\n";
     }
 
-    private string Sample(string resource)
-    {
-        using var reader = new StreamReader(typeof(ConnectionGuide).Assembly.GetManifestResourceStream($"Quorum.{resource}")!);
-        return reader.ReadToEnd().Replace("/shop-", $"/{name}-", StringComparison.Ordinal);
-    }
+    private string Sample(string resource) =>
+        typeof(ConnectionGuide).Assembly.ReadText($"Quorum.{resource}").Replace("/shop-", $"/{name}-", StringComparison.Ordinal);
 
     private static string Json(object value) => JsonSerializer.Serialize(value, JsonFormats.HtmlEscaped) + "\n";
 }

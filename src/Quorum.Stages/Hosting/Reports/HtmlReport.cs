@@ -27,7 +27,7 @@ internal static class HtmlReport
             .Add($"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
             .Add($"<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">")
             .Add($"<title>{report.Headline}</title>\n<style>\n")
-            .AddConstant(HtmlStyle.Sheet)
+            .AddConstant(typeof(HtmlReport).Assembly.ReadText("Quorum.report.css"))
             .Add($"\n</style></head><body><main>\n");
         Head(page, report);
         Section(page, "Stages", "Stages", () => Stages(page, report));

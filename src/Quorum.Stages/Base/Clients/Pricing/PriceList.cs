@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Headers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -10,6 +9,7 @@ using Quorum.Base.Clients.Aws.Pacing;
 using Quorum.Base.Clients.Internet;
 using Quorum.Base.Input.Settings;
 using Quorum.Foundation;
+using static Quorum.Foundation.JsonPaths;
 
 namespace Quorum.Base.Clients.Pricing;
 
@@ -124,34 +124,16 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
             ["MaxResults"] = PageSize,
         };
 
-        var pages = await Pages.ReadAllAsync(ReadPageAsync, page => Text(page, "NextToken"));
-        return [.. pages.SelectMany(page => page.GetProperty("PriceList").EnumerateArray()).Select(offer => $"{offer}")];
+        var pages = await Pages.ReadAllAsync(ReadPageAsync, page => (string?)page["NextToken"]);
+        return [.. pages.SelectMany(OffersIn).Select(offer => $"{offer}")];
 
-        Task<JsonElement> ReadPageAsync(string? token)
+        static JsonArray OffersIn(JsonNode page) => page["PriceList"]?.AsArray() ?? throw new JsonException("The page has no offers.");
+
+        Task<JsonNode> ReadPageAsync(string? token)
         {
             if (token is not null) query["NextToken"] = token;
-            return PostAsync(query, cancellation);
+            return JsonCall.PostAsync(http, new("the Price List API", "AWSPriceListService", "1.1"), "GetProducts", query, cancellation);
         }
-    }
-
-    private async Task<JsonElement> PostAsync(JsonObject query, CancellationToken cancellation)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Post, "")
-        {
-            Content = new StringContent(query.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.1")),
-        };
-        request.Headers.Add("X-Amz-Target", "AWSPriceListService.GetProducts");
-
-        using var response = await http.SendAsync(request, cancellation);
-        var json = JsonElement.Parse(await response.Content.ReadAsByteArrayAsync(cancellation));
-        if (response.IsSuccessStatusCode) return json;
-
-        var message = Text(json, "Message") ?? Text(json, "message") ?? $"HTTP {(int)response.StatusCode}";
-        throw new AmazonServiceException(message)
-        {
-            ErrorCode = Text(json, "__type")?.Split('#')[^1],
-            StatusCode = response.StatusCode,
-        };
     }
 
     // The first paid tier is used. The free tier is shared by the entire account, and one cluster never reaches the higher tiers.
@@ -172,9 +154,6 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         var unit = Text(tier, "unit") ?? "";
         return unit.StartsWith("GiBps", StringComparison.OrdinalIgnoreCase);
     }
-
-    private static string? Text(JsonElement json, string name) =>
-        json.TryGetProperty(name, out var value) ? value.GetString() : null;
 
     private static decimal? Number(JsonElement json, string name) =>
         Text(json, name) is { } text ? decimal.Parse(text, CultureInfo.InvariantCulture) : null;

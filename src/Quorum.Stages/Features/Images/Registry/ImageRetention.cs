@@ -1,5 +1,6 @@
 using Amazon.ECR;
 using Amazon.ECR.Model;
+using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Docker;
 using Quorum.Base.Clients.Registry;
 using Quorum.Foundation;
@@ -120,21 +121,16 @@ internal sealed class ImageRetention(IAmazonECR ecr, string repository)
 
     internal async Task<List<ImageDetail>> TaggedAsync(CancellationToken cancellation)
     {
-        var tagged = new List<ImageDetail>();
-        var request = new DescribeImagesRequest
+        var pages = await Pages.ReadAllAsync(token => ecr.DescribeImagesAsync(RequestFor(token), cancellation), page => page.NextToken);
+        return [.. pages.SelectMany(page => page.ImageDetails ?? [])];
+
+        DescribeImagesRequest RequestFor(string? token) => new()
         {
             RepositoryName = repository,
             Filter = new() { TagStatus = TagStatus.TAGGED },
             MaxResults = PageSize,
+            NextToken = token,
         };
-        do
-        {
-            var page = await ecr.DescribeImagesAsync(request, cancellation);
-            tagged.AddRange(page.ImageDetails ?? []);
-            request.NextToken = page.NextToken;
-        }
-        while (request.NextToken is not null);
-        return tagged;
     }
 
     private ShellCommand TagRemoval =>
