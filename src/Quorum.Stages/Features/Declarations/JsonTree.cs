@@ -1,14 +1,11 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Foundation;
 
 namespace Quorum.Features.Declarations;
 
 internal static class JsonTree
 {
-    private const int HashCharacters = 16;
-
     // Elasticsearch adds these values to a definition that lacks them.
     private static readonly (string PathSuffix, string Value)[] Defaults =
     [
@@ -40,12 +37,7 @@ internal static class JsonTree
         : null;
 
     /// <summary>Returns a hash that ignores the order of fields, because the order differs between nodes.</summary>
-    public static string Hash(JsonNode node)
-    {
-        var json = Sorted(node)!.ToJsonString();
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(json));
-        return Convert.ToHexStringLower(hash)[..HashCharacters];
-    }
+    public static string Hash(JsonNode node) => ShortHash.Of(Sorted(node)!.ToJsonString());
 
     /// <summary>Describes the differences, for display only. The result is not used to decide what to apply.</summary>
     public static IEnumerable<string> Differences(FlatDefinition before, FlatDefinition after)

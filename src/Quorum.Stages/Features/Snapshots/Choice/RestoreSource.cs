@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.RegularExpressions;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
@@ -66,7 +64,7 @@ internal sealed partial class RestoreSource
     internal static string KeyOf(string from)
     {
         var parsedLocation = SnapshotLocation.Parse(from)!;
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{parsedLocation.Name}/{parsedLocation.Folder}")))[..12];
+        return ShortHash.Of($"{parsedLocation.Name}/{parsedLocation.Folder}")[..12];
     }
 
     /// <summary>Returns the repository name for a source. A folder path is hashed, because the name cannot contain a slash.</summary>
