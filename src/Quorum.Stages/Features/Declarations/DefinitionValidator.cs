@@ -173,7 +173,7 @@ internal sealed class DefinitionValidator
 
     private void CheckReplicas(Definition template, Dictionary<Id, Definition> present)
     {
-        var settings = template.PartsIn(present).SelectMany(Settings).ToLookup(each => each.Name, each => each.Value);
+        var settings = template.PartsIn(present).SelectMany(Settings).ToLookup(each => each.Name, each => $"{each.Value}");
 
         var autoExpand = settings["index.auto_expand_replicas"].LastOrDefault();
         var fixedCount = settings["index.number_of_replicas"].LastOrDefault();
@@ -215,11 +215,8 @@ internal sealed class DefinitionValidator
     private static bool NeedsRedactLicence(JsonObject processor) =>
         processor["redact"] is JsonObject redact && $"{redact["skip_if_unlicensed"]}" != "true";
 
-    private static IEnumerable<(string Name, string Value)> Settings(Definition definition) =>
-        from leaf in JsonTree.Leaves(definition.IndexBody?["settings"])
-        where leaf.Value is not (null or JsonObject)
-        let name = leaf.Path.StartsWith("index.", StringComparison.Ordinal) ? leaf.Path : $"index.{leaf.Path}"
-        select (name, $"{leaf.Value}");
+    private static IEnumerable<(string Name, JsonNode? Value)> Settings(Definition definition) =>
+        JsonTree.IndexSettingsIn(definition.IndexBody?["settings"]).Where(setting => setting.Value is not null);
 
     private static void Add(List<string> list, Definition definition, string problem, Remedy remedy) =>
         list.Add($"{definition.Location}: {problem} → {remedy}".ReplaceLineEndings(" "));

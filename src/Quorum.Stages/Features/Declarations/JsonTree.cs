@@ -23,6 +23,12 @@ internal static class JsonTree
         _ => [(path, node)],
     };
 
+    /// <summary>Returns index settings under their full dotted names, because the prefix <c>index.</c> is optional in a file.</summary>
+    public static IEnumerable<(string Name, JsonNode? Value)> IndexSettingsIn(JsonNode? settings) =>
+        from leaf in Leaves(settings ?? new JsonObject())
+        where leaf.Value is not JsonObject
+        select (leaf.Path.StartsWith("index.", StringComparison.Ordinal) ? leaf.Path : $"index.{leaf.Path}", leaf.Value);
+
     /// <summary>Returns a list's items as text. As in Elasticsearch, a single value counts as a list of one.</summary>
     public static IEnumerable<string> Texts(JsonNode? node) => node switch
     {

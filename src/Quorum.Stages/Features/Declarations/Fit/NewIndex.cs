@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 
 namespace Quorum.Features.Declarations.Fit;
 
@@ -13,8 +12,6 @@ internal sealed record SourcedSetting(string Name, string Value, Definition Sour
 /// <summary>The settings that a new index gets from a template and its components. Later values override earlier values.</summary>
 internal sealed class NewIndex
 {
-    private const string Index = "index.";
-
     private readonly Dictionary<string, SourcedSetting> _settings;
 
     private NewIndex(IReadOnlyList<Definition> parts, IEnumerable<SourcedSetting> settings)
@@ -55,10 +52,8 @@ internal sealed class NewIndex
     }
 
     public static IEnumerable<SourcedSetting> SettingsOf(Definition template) =>
-        from leaf in JsonTree.Leaves(template.IndexBody?["settings"])
-        where leaf.Value is not JsonObject && leaf.Path.Length > 0
-        let name = leaf.Path.StartsWith(Index, StringComparison.Ordinal) ? leaf.Path : Index + leaf.Path
-        select new SourcedSetting(name, string.Join(',', JsonTree.Texts(leaf.Value)), template);
+        from setting in JsonTree.IndexSettingsIn(template.IndexBody?["settings"])
+        select new SourcedSetting(setting.Name, string.Join(',', JsonTree.Texts(setting.Value)), template);
 
     public static int? ToNumber(string? text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;

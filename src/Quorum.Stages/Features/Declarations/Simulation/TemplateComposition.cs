@@ -34,12 +34,7 @@ internal static class TemplateComposition
     public static JsonObject Flatten(JsonNode? settings)
     {
         var flat = new JsonObject();
-        foreach (var (path, value) in JsonTree.Leaves(settings ?? new JsonObject()))
-        {
-            var name = path.StartsWith("index.", StringComparison.Ordinal) ? path : $"index.{path}";
-            if (value is not JsonObject) flat[name] = value?.DeepClone();
-        }
-
+        foreach (var (name, value) in JsonTree.IndexSettingsIn(settings)) flat[name] = value?.DeepClone();
         return flat;
     }
 
