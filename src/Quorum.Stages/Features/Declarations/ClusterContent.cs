@@ -114,7 +114,7 @@ internal sealed partial class ClusterContent
 
         var mayRemove = content.AppliedRecords.Keys.Except(declared.Select(definition => definition.Id)).Any();
         var needsIndexSettings =
-            declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.IsAppliedUnchanged(each)));
+            declared.Any(each => IsShardLimit(each.Id) || (each.Id.Kind.IsTemplate && !content.IsAppliedUnchanged(each)));
         var addsAPolicy = declared.Any(each => each.Id.Kind == Kind.Ilm && !content.Stored.ContainsKey(each.Id));
         if (mayRemove || needsIndexSettings || addsAPolicy || declared.Any(MayDeleteAStream))
             content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
@@ -177,8 +177,6 @@ internal sealed partial class ClusterContent
     private static bool MayDeleteAStream(Definition each) => each.Id.Kind == Kind.Ilm && new Lifecycle(each).DeletesWithoutRollover;
 
     private static Kind[] ListedKinds => [.. Kind.InApplyOrder.Except([Kind.Setting, Kind.Synonyms])];
-
-    private static bool IsTemplate(Id id) => id.Kind == Kind.Template || id.Kind == Kind.Component;
 
     private static bool IsShardLimit(Id id) => id.Name.EndsWith("_shards_per_node", StringComparison.Ordinal);
 

@@ -65,7 +65,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
             if (Id.Kind == Kind.User || Id.Kind == Kind.UnmanagedUser) return IdsIn(Kind.Role, "roles");
             if (Id.Kind == Kind.Pipeline) return CalledPipelines().Concat(StoredScripts.CallsIn(Body).Select(call => call.Script));
             if (Id.Kind == Kind.Ilm) return AwaitedSnapshotPolicies();
-            if (Id.Kind == Kind.Template || Id.Kind == Kind.Component || Id.Kind == Kind.Index) return TemplateReferences();
+            if (Id.Kind.IsTemplate || Id.Kind == Kind.Index) return TemplateReferences();
             return [];
         }
     }

@@ -56,12 +56,11 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
 
     private void CheckName(Id id, JsonNode? body)
     {
-        var isTemplate = id.Kind == Kind.Template || id.Kind == Kind.Component;
         if (id.Name.StartsWith('.'))
             file.Refuse(body, "names that begin with a dot are reserved for Elasticsearch", "choose another name");
         else if (!ValidName().IsMatch(id.Name))
             file.Refuse(body, $"{id} has an invalid name", "use up to 100 letters, digits and . _ - @");
-        else if (isTemplate && id.Name.Any(char.IsUpper))
+        else if (id.Kind.IsTemplate && id.Name.Any(char.IsUpper))
             file.Refuse(body, "a template's name must be in lower case", $"name it {id.Name.ToLowerInvariant()}");
 
         if (id.IsQuorums) file.Refuse(body, "names that begin with quorum are reserved", "choose another name");

@@ -56,6 +56,9 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
 
     public bool IsOfAStream => this == StreamLifecycle || this == StreamOptions;
 
+    /// <summary>True for an index template and for a component template.</summary>
+    public bool IsTemplate => this == Template || this == Component;
+
     public bool SharesOneFile => this == Setting || this == User;
 
     /// <summary>Whether Quorum applies this kind of definition as the superuser, instead of as its restricted deploy user.</summary>

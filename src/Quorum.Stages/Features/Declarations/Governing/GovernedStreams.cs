@@ -67,8 +67,7 @@ internal sealed class GovernedStreams(ExistingData data, Lifecycles before, Life
     }
 
     private static bool Declares(Definition definition, Kind section) =>
-        (definition.Id.Kind == Kind.Template || definition.Id.Kind == Kind.Component)
-        && definition.Body["template"]?[section.Folder] is not null;
+        definition.Id.Kind.IsTemplate && definition.Body["template"]?[section.Folder] is not null;
 
     private static bool YieldsToItsStream(IndexSettings index) =>
         index[IlmSettings.PolicySetting] is [_, ..] && index["index.lifecycle.prefer_ilm"] == "false";
