@@ -64,6 +64,10 @@ internal sealed partial class ClusterContent
     public IEnumerable<AppliedRecord> DeclaredLogins =>
         Stored.Values.Where(stored => stored.IsDeclaredLogin).Select(login => new AppliedRecord(login.Id, IsCreatedByQuorum: true));
 
+    /// <summary>Returns the stored definitions as they will be once the given ones are applied.</summary>
+    public Dictionary<Id, Definition> StoredWith(IEnumerable<Definition> definitions) =>
+        Stored.Values.Concat(definitions).GroupBy(each => each.Id).ToDictionary(same => same.Key, same => same.Last());
+
     /// <summary>Whether exactly this definition was applied, and nobody has changed it in the cluster since.</summary>
     public bool IsAppliedUnchanged(Definition wanted)
     {

@@ -10,30 +10,17 @@ namespace Quorum.Features.Declarations.Fit;
 /// Checks that the definitions are compatible with the planned nodes, the image and each other, without sending any request. Unchanged
 /// definitions are checked too, because the nodes may change.
 /// </summary>
-internal sealed class CompatibilityCheck
+internal sealed class CompatibilityCheck(PlannedCluster cluster, ClusterContent content, IReadOnlyList<Definition> declared)
 {
     public const string ClusterShardLimit = "cluster.routing.allocation.total_shards_per_node";
 
-    private readonly PlannedCluster _cluster;
-    private readonly ClusterContent _content;
-    private readonly IReadOnlyList<Definition> _declared;
-    private readonly Dictionary<Id, Definition> _definitionsById;
-    private readonly Placement _placement;
+    private readonly IReadOnlyList<Definition> _declared = [.. declared.Where(each => !content.UnsupportedKinds.Contains(each.Id.Kind))];
 
-    public CompatibilityCheck(PlannedCluster cluster, ClusterContent content, IReadOnlyList<Definition> declared)
-    {
-        _cluster = cluster;
-        _content = content;
-        _declared = [.. declared.Where(definition => !content.UnsupportedKinds.Contains(definition.Id.Kind))];
+    private Dictionary<Id, Definition> DefinitionsById => field ??= content.StoredWith(_declared);
 
-        _definitionsById = new(content.Stored);
-        foreach (var definition in _declared) _definitionsById[definition.Id] = definition;
+    private Placement Placement => field ??= new(cluster, DeclaredShardLimit());
 
-        var limit = Declared(Kind.Setting).FirstOrDefault(setting => setting.Id.Name == ClusterShardLimit);
-        _placement = new(cluster, limit is null ? null : new(ClusterShardLimit, $"{limit.Body}", limit));
-    }
-
-    private Version Version => new(_cluster.Version.Major, _cluster.Version.Minor);
+    private Version Version => new(cluster.Version.Major, cluster.Version.Minor);
 
     private IEnumerable<Definition> DeclaredTemplates => Declared(Kind.Component).Concat(Declared(Kind.Template));
 
@@ -44,8 +31,8 @@ internal sealed class CompatibilityCheck
 
         // An unused component template is checked as if it were the only component of an index template.
         var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
-        var componentIndices = unused.Select(component => NewIndex.Of(component, _definitionsById)).Where(IsUnusableInDataStream);
-        var priorities = new TemplatePriority(_content, Version);
+        var componentIndices = unused.Select(component => NewIndex.Of(component, DefinitionsById)).Where(IsUnusableInDataStream);
+        var priorities = new TemplatePriority(content, Version);
 
         return InFiles(
         [
@@ -54,9 +41,9 @@ internal sealed class CompatibilityCheck
             .. Declared(Kind.Ilm).SelectMany(CheckAwaitedPolicies),
             .. _declared.Select(CheckBuiltInName),
             .. Declared(Kind.Template).Select(priorities.Check),
-            .. DeclaredTemplates.Concat(Declared(Kind.Index)).SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
+            .. DeclaredTemplates.Concat(Declared(Kind.Index)).SelectMany(template => AnalysisFiles.FindMissing(template, cluster)),
             .. DeclaredTemplates.Concat(Declared(Kind.Index)).SelectMany(CheckSynonymSets),
-            .. Declared(Kind.Index).Select(index => CheckPlacement(NewIndex.Of(index, _definitionsById))),
+            .. Declared(Kind.Index).Select(index => CheckPlacement(NewIndex.Of(index, DefinitionsById))),
             .. indices.Concat(componentIndices).Select(CheckPlacement),
         ]);
     }
@@ -65,7 +52,7 @@ internal sealed class CompatibilityCheck
     /// <param name="deployed">The declared definitions as they are deployed. A mistake that they share blocks no deployment.</param>
     public IEnumerable<Incompatibility> FindRetentionMistakes(IReadOnlyList<Definition> deployed)
     {
-        var known = new CompatibilityCheck(_cluster, _content, deployed).FindRetentionMistakes().Select(KeyOf).ToHashSet();
+        var known = new CompatibilityCheck(cluster, content, deployed).FindRetentionMistakes().Select(KeyOf).ToHashSet();
         return FindRetentionMistakes().Select(mistake => known.Contains(KeyOf(mistake)) ? mistake : mistake with { IsRefused = true });
 
         static (Id, string) KeyOf(Incompatibility mistake) => (mistake.Source.Id, mistake.What);
@@ -76,14 +63,14 @@ internal sealed class CompatibilityCheck
     {
         // A template whose file was deleted is about to be removed.
         var indices = NewIndices().FindAll(index =>
-            index.Template.Location.Length > 0 || _content.AppliedRecords.GetValueOrDefault(index.Template.Id)?.IsCreatedByQuorum != true);
+            index.Template.Location.Length > 0 || content.AppliedRecords.GetValueOrDefault(index.Template.Id)?.IsCreatedByQuorum != true);
         return InFiles(
         [
             .. indices.Select(CheckRollover),
             .. Declared(Kind.Ilm).SelectMany(policy => CheckPolicy(policy, indices)),
             .. _declared.SelectMany(AmbiguousAges.FindIn),
             .. DeclaredTemplates.SelectMany(Lifecycle.FindWriteAliases),
-            .. new TemplatePriority(_content, Version).FindHiddenByHand([.. Declared(Kind.Template)]),
+            .. new TemplatePriority(content, Version).FindHiddenByHand([.. Declared(Kind.Template)]),
         ]);
     }
 
@@ -91,13 +78,19 @@ internal sealed class CompatibilityCheck
         found.OfType<Incompatibility>().Where(problem => problem.Source.Location.Length > 0).DistinctBy(problem => $"{problem}");
 
     private List<NewIndex> NewIndices() =>
-        [.. _definitionsById.Values.Where(each => each.Id.Kind == Kind.Template).Select(each => NewIndex.Of(each, _definitionsById))];
+        [.. DefinitionsById.Values.Where(each => each.Id.Kind == Kind.Template).Select(each => NewIndex.Of(each, DefinitionsById))];
 
     private IEnumerable<Definition> Declared(Kind kind) => _declared.Where(definition => definition.Id.Kind == kind);
 
+    private SourcedSetting? DeclaredShardLimit()
+    {
+        var limit = Declared(Kind.Setting).FirstOrDefault(setting => setting.Id.Name == ClusterShardLimit);
+        return limit is null ? null : new(ClusterShardLimit, $"{limit.Body}", limit);
+    }
+
     private Incompatibility? CheckWatermark(Definition setting)
     {
-        var smallestVolumeGiB = _cluster.DataSlots.Min(slot => slot.VolumeSize);
+        var smallestVolumeGiB = cluster.DataSlots.Min(slot => slot.VolumeSize);
         var watermarkProblem = WatermarkCheck.Check(setting.Id.Name, $"{setting.Body}", smallestVolumeGiB);
         if (watermarkProblem is null) return null;
 
@@ -110,8 +103,8 @@ internal sealed class CompatibilityCheck
         if (setting.Id.Name is not (ClusterShardLimit or "cluster.max_shards_per_node")) return null;
 
         var limit = NewIndex.ToNumber($"{setting.Body}");
-        var nodes = _cluster.DataSlots.Count;
-        var needed = DisablingSettings.ReservedShardCopies + _content.Indices.Sum(CopiesOf);
+        var nodes = cluster.DataSlots.Count;
+        var needed = DisablingSettings.ReservedShardCopies + content.Indices.Sum(CopiesOf);
         if (limit is null or < 1 || (long)limit * nodes >= needed) return null;
 
         return new(
@@ -133,24 +126,24 @@ internal sealed class CompatibilityCheck
     {
         var lifecycle = new Lifecycle(policy);
         yield return lifecycle.CheckDeletePhase();
-        foreach (var stream in _content.StreamsWrittenUnder(policy.Id.Name)) yield return lifecycle.CheckStream(stream);
+        foreach (var stream in content.StreamsWrittenUnder(policy.Id.Name)) yield return lifecycle.CheckStream(stream);
 
         // Skip a template if its shards cannot be allocated even before the first lifecycle phase. CheckPlacement reports that problem.
         var managedIndices = indices.Where(index => index[IlmSettings.PolicySetting]?.Value == policy.Id.Name)
-            .DefaultIfEmpty(NewIndex.Of(policy, _definitionsById))
-            .Where(index => _placement.Check(index) is null);
-        foreach (var index in managedIndices) yield return lifecycle.CheckPhases(index, _placement);
+            .DefaultIfEmpty(NewIndex.Of(policy, DefinitionsById))
+            .Where(index => Placement.Check(index) is null);
+        foreach (var index in managedIndices) yield return lifecycle.CheckPhases(index, Placement);
     }
 
     private IEnumerable<Incompatibility> CheckAwaitedPolicies(Definition policy) =>
         from snapshotPolicy in policy.References
-        where !_definitionsById.ContainsKey(snapshotPolicy) && !_content.UnsupportedKinds.Contains(snapshotPolicy.Kind)
+        where !DefinitionsById.ContainsKey(snapshotPolicy) && !content.UnsupportedKinds.Contains(snapshotPolicy.Kind)
         where snapshotPolicy.Name != RepositoryGoal.Nightly.Id
         select new Incompatibility(
             policy,
             $"wait_for_snapshot refers to {snapshotPolicy}, which does not exist",
             $"use Quorum's snapshot policy {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{snapshotPolicy.Name}.json",
-            IsRefused: _content.WasRead);
+            IsRefused: content.WasRead);
 
     /// <summary>
     /// Finds references to missing synonym sets. Elasticsearch accepts such a template, but its indices are then red or silently have no
@@ -158,8 +151,8 @@ internal sealed class CompatibilityCheck
     /// </summary>
     private IEnumerable<Incompatibility> CheckSynonymSets(Definition template) =>
         from set in template.References
-        where set.Kind == Kind.Synonyms && !_definitionsById.ContainsKey(set)
-        let isCertain = _content.WasRead && !_content.CannotReadSynonyms
+        where set.Kind == Kind.Synonyms && !DefinitionsById.ContainsKey(set)
+        let isCertain = content.WasRead && !content.CannotReadSynonyms
         select new Incompatibility(
             template,
             isCertain ? $"there is no {set}" : $"no file declares {set}, and Quorum did not check whether the cluster has it",
@@ -172,7 +165,7 @@ internal sealed class CompatibilityCheck
     /// </summary>
     private Incompatibility? CheckBuiltInName(Definition definition)
     {
-        var isNewCluster = _content.WasRead && _content.Stored.Count == 0;
+        var isNewCluster = content.WasRead && content.Stored.Count == 0;
         if (!isNewCluster || !BuiltInNames.Contains(definition.Id, Version)) return null;
 
         return new(definition, $"{definition.Id} is built in", BuiltInNames.RemedyFor(definition.Id), IsRefused: true);
@@ -187,12 +180,12 @@ internal sealed class CompatibilityCheck
         if (index[Placement.TierPreference] is not null) return true;
 
         var hot = new SourcedSetting(Placement.TierPreference, NodeRole.Hot, index.Template);
-        return _placement.Check(index.With([hot])) is not null;
+        return Placement.Check(index.With([hot])) is not null;
     }
 
     private Incompatibility? CheckPlacement(NewIndex index)
     {
-        var problem = _placement.Check(index);
+        var problem = Placement.Check(index);
         if (problem is null) return null;
 
         // The faulty setting may come from a component template that has no file in cluster/. In that case, point the user to the index
@@ -207,7 +200,7 @@ internal sealed class CompatibilityCheck
     private Incompatibility? CheckRollover(NewIndex index)
     {
         var setting = index[IlmSettings.PolicySetting];
-        var policy = setting is null ? null : _definitionsById.GetValueOrDefault(new(Kind.Ilm, setting.Value));
+        var policy = setting is null ? null : DefinitionsById.GetValueOrDefault(new(Kind.Ilm, setting.Value));
         if (policy is null) return null;
 
         var problem = new Lifecycle(policy).CheckRollover(index);

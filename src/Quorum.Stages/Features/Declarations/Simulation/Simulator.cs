@@ -22,8 +22,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperus
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         var changed = declared.Where(definition => !content.IsAppliedUnchanged(definition)).ToDictionary(each => each.Id);
-        var finalDefinitions = new Dictionary<Id, Definition>(content.Stored);
-        foreach (var definition in declared) finalDefinitions[definition.Id] = definition;
+        var finalDefinitions = content.StoredWith(declared);
 
         var refused = new HashSet<Id>();
         foreach (var definition in changed.Values.Concat(AffectedTemplates(finalDefinitions.Values, changed)))
