@@ -10,19 +10,11 @@ namespace Quorum.Features.Updates;
 /// Updates a team's workflows that call Quorum's reusable workflows. GitHub reads workflows only at the repository root, even if the
 /// cluster is in a subfolder. The files are edited as text to preserve the team's comments and layout.
 /// </summary>
-internal sealed partial class CallerWorkflows
+/// <param name="root">The folder with build.sh.</param>
+internal sealed partial class CallerWorkflows(string root)
 {
-    private readonly string _clusterRoot;
-    private readonly string _repositoryRoot;
-    private readonly string _folder;
-
-    /// <param name="root">The folder with build.sh.</param>
-    public CallerWorkflows(string root)
-    {
-        _clusterRoot = Path.TrimEndingDirectorySeparator(root);
-        _repositoryRoot = RepositoryRootOf(_clusterRoot);
-        _folder = Path.GetRelativePath(_repositoryRoot, _clusterRoot).Replace('\\', '/');
-    }
+    private readonly string _clusterRoot = Path.TrimEndingDirectorySeparator(root);
+    private readonly string _repositoryRoot = RepositoryRootOf(Path.TrimEndingDirectorySeparator(root));
 
     /// <summary>
     /// Whether to add an <c>if:</c> condition to the GitHub Actions jobs that deploy production. With this condition, setting the
@@ -39,6 +31,8 @@ internal sealed partial class CallerWorkflows
 
     /// <summary>The manual steps that remain for the team after <see cref="Edits"/>.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
+
+    private string Subfolder => Path.GetRelativePath(_repositoryRoot, _clusterRoot).Replace('\\', '/');
 
     private IEnumerable<string> MisplacedFiles => _repositoryRoot == _clusterRoot ? [] : CallersIn(_clusterRoot);
 
@@ -90,7 +84,7 @@ internal sealed partial class CallerWorkflows
     /// <summary>
     /// The prefix that distinguishes this cluster's workflow files, runs and concurrency groups from others in the repository.
     /// </summary>
-    private string ClusterPrefix => $"{NonWordCharacters().Replace(_folder, "-").Trim('-')}-";
+    private string ClusterPrefix => $"{NonWordCharacters().Replace(Subfolder, "-").Trim('-')}-";
 
     /// <summary>
     /// Returns the root of the git repository that contains the cluster's folder, or the folder itself if there is no repository.
@@ -129,7 +123,7 @@ internal sealed partial class CallerWorkflows
         if (lacksFolder && !Directory.Exists(Path.Combine(_repositoryRoot, "images", "elasticsearch")))
         {
             Warnings.Add($"{file} does not say which folder contains its cluster. If the workflow is for this cluster, "
-                + $"add 'folder: {_folder}' under 'with:' in each job that plans, deploys or checks the cluster. Then run Update again.");
+                + $"add 'folder: {Subfolder}' under 'with:' in each job that plans, deploys or checks the cluster. Then run Update again.");
         }
 
         var ownCalls = calls.FindAll(call => Path.GetRelativePath(_clusterRoot, Path.Combine(_repositoryRoot, call.Folder ?? ".")) == ".");
@@ -287,7 +281,7 @@ internal sealed partial class CallerWorkflows
     {
         if (call.Folder is not null || !call.TakesFolder) return text;
 
-        var input = $"folder: {JsonSerializer.Serialize(_folder)}";
+        var input = $"folder: {JsonSerializer.Serialize(Subfolder)}";
         if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } inputs)
             return WithFirstEntry(text, inputs, input);
 
@@ -322,7 +316,7 @@ internal sealed partial class CallerWorkflows
         if (Child(filters, "paths") is not null) return trigger.Value;
 
         var ignored = Child(filters, "paths-ignore")?.AllNodes.OfType<YamlScalarNode>() ?? [];
-        var patterns = JsonSerializer.Serialize(ignored.Select(path => $"!{_folder}/{path}").Prepend($"{_folder}/**"));
+        var patterns = JsonSerializer.Serialize(ignored.Select(path => $"!{Subfolder}/{path}").Prepend($"{Subfolder}/**"));
         return $"  {trigger.Groups["event"]}:\n    paths: {patterns}\n{string.Concat(trigger.Groups["kept"].Captures)}";
     }
 

@@ -10,18 +10,13 @@ internal sealed record SourcedSetting(string Name, string Value, Definition Sour
 }
 
 /// <summary>The settings that a new index gets from a template and its components. Later values override earlier values.</summary>
-internal sealed class NewIndex
+internal sealed class NewIndex(IReadOnlyList<Definition> parts, IEnumerable<SourcedSetting> settings)
 {
-    private readonly Dictionary<string, SourcedSetting> _settings;
-
-    private NewIndex(IReadOnlyList<Definition> parts, IEnumerable<SourcedSetting> settings)
-    {
-        Parts = parts;
-        _settings = settings.GroupBy(setting => setting.Name).ToDictionary(same => same.Key, same => same.Last());
-    }
+    private readonly Dictionary<string, SourcedSetting> _settings =
+        settings.GroupBy(setting => setting.Name).ToDictionary(same => same.Key, same => same.Last());
 
     /// <summary>The component templates in their order, and then the template itself.</summary>
-    public IReadOnlyList<Definition> Parts { get; }
+    public IReadOnlyList<Definition> Parts { get; } = parts;
 
     public Definition Template => Parts[^1];
 

@@ -3,23 +3,16 @@ using Quorum.Base.Input.Values;
 namespace Quorum.Features.Declarations.Known;
 
 /// <summary>The named privileges of a version of Elasticsearch.</summary>
-internal sealed class KnownPrivileges
+internal sealed class KnownPrivileges(NameList list)
 {
     private static readonly KnownPrivileges[] Lists =
         [.. NameList.All("privileges").Select(list => new KnownPrivileges(list))];
 
-    private KnownPrivileges(NameList list)
-    {
-        List = list;
-        ClusterPrivileges = VocabularyOf("cluster ");
-        IndexPrivileges = VocabularyOf("index ");
-    }
+    public NameList List { get; } = list;
 
-    public NameList List { get; }
+    public Vocabulary ClusterPrivileges { get; } = VocabularyOf(list, "cluster ");
 
-    public Vocabulary ClusterPrivileges { get; }
-
-    public Vocabulary IndexPrivileges { get; }
+    public Vocabulary IndexPrivileges { get; } = VocabularyOf(list, "index ");
 
     /// <summary>
     /// Returns the privileges of this Elasticsearch version. If Quorum has no list for it, uses the next newer list, or else the newest.
@@ -31,9 +24,9 @@ internal sealed class KnownPrivileges
         return inOrder.Find(each => each.List.Version >= minor) ?? inOrder[^1];
     }
 
-    private Vocabulary VocabularyOf(string scope) => new(
+    private static Vocabulary VocabularyOf(NameList list, string scope) => new(
     [
-        .. from line in List.Lines
+        .. from line in list.Lines
            where line.StartsWith(scope, StringComparison.Ordinal)
            select line[scope.Length..],
     ]);

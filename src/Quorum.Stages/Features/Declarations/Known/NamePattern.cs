@@ -5,27 +5,19 @@ using System.Text.RegularExpressions;
 namespace Quorum.Features.Declarations.Known;
 
 /// <summary>An index or user name pattern in a role: a literal name, a wildcard, or a Lucene regular expression between slashes.</summary>
-internal sealed partial class NamePattern
+internal sealed partial class NamePattern(Func<string, bool>? matches, bool isValid = true)
 {
     private const int MaxCacheSize = 1000;
 
     private static readonly ConcurrentDictionary<string, NamePattern> Cache = new(StringComparer.Ordinal);
 
-    private readonly Func<string, bool>? _matches;
-
-    private NamePattern(Func<string, bool>? matches, bool isValid = true)
-    {
-        _matches = matches;
-        IsValid = isValid;
-    }
-
     /// <summary>False if Elasticsearch would reject a role that contains this pattern.</summary>
-    public bool IsValid { get; }
+    public bool IsValid => isValid;
 
     /// <summary>
     /// False if the regular expression uses an operator that this class does not support. Such a pattern matches nothing.
     /// </summary>
-    public bool IsModelled => _matches is not null;
+    public bool IsModelled => matches is not null;
 
     public static NamePattern Of(string text)
     {
@@ -33,7 +25,7 @@ internal sealed partial class NamePattern
         return Cache.GetOrAdd(text, Read);
     }
 
-    public bool Matches(string name) => _matches?.Invoke(name) ?? false;
+    public bool Matches(string name) => matches?.Invoke(name) ?? false;
 
     private static NamePattern Read(string text)
     {

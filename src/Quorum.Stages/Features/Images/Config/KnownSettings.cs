@@ -7,7 +7,7 @@ namespace Quorum.Features.Images.Config;
 /// The setting names that a version of Elasticsearch accepts in <c>elasticsearch.yml</c>. The tool in workshop/known-settings extracts the
 /// names from Elasticsearch's jars. This file is also compiled into the embedded AWS, whose simulated nodes use it.
 /// </summary>
-internal sealed class KnownSettings
+internal sealed class KnownSettings(string version)
 {
     private const string ResourcePrefix = "Quorum.Settings.";
     private const string Modules = "modules", Index = "index";
@@ -23,16 +23,10 @@ internal sealed class KnownSettings
            select new KnownSettings(resource[ResourcePrefix.Length..]),
     ];
 
-    private readonly string[] _names;
-
-    private KnownSettings(string version)
-    {
-        Version = Version.Parse(version);
-        _names = Load(version);
-    }
+    private readonly string[] _names = Load(version);
 
     /// <summary>The major and minor Elasticsearch version that the setting names were extracted from.</summary>
-    public Version Version { get; }
+    public Version Version { get; } = Version.Parse(version);
 
     /// <summary>Returns the setting names of the given Elasticsearch version, or of the closest version that Quorum knows.</summary>
     public static KnownSettings For(int major, int minor) =>
@@ -68,9 +62,7 @@ internal sealed class KnownSettings
         !Lists.Any(other => other.Contains(name)) && Nearest(name, MaxTypingMistakes) is not null;
 
     /// <summary>Returns the most similar name, or null when more than a quarter of the letters differ.</summary>
-    public string? Nearest(string name) => Nearest(name, int.MaxValue);
-
-    private string? Nearest(string name, int maxDistance)
+    public string? Nearest(string name, int maxDistance = int.MaxValue)
     {
         // A name that is built from a pattern need not exist, so it is suggested only for a typing mistake.
         var maxDistanceToPattern = FirstSegment(name) == Index || ExistedInOlderVersion(name) ? -1 : MaxTypingMistakes;

@@ -21,7 +21,7 @@ internal sealed record Setting(int Line, string Name, IReadOnlyList<string> Valu
 /// Parses <c>elasticsearch.yml</c> as Elasticsearch does: a single document in which each setting has a value or a list of values. Also
 /// parses <c>kibana.yml</c>, through <see cref="PlainYaml"/>.
 /// </summary>
-internal sealed partial class SettingsFile
+internal sealed partial class SettingsFile(string path, IParser parser, Findings findings)
 {
     public const string Path = "config/elasticsearch.yml";
 
@@ -35,18 +35,8 @@ internal sealed partial class SettingsFile
     private const char MaskedCloseBrace = '\uE001';
 
     private readonly OrderedDictionary<string, Setting> _settings = [];
-    private readonly Findings _findings;
-    private readonly IParser _parser;
-    private readonly string _path;
 
-    private SettingsFile(string path, IParser parser, Findings findings)
-    {
-        _path = path;
-        _parser = parser;
-        _findings = findings;
-    }
-
-    private int Line => (int)(_parser.Current?.Start.Line ?? 1);
+    private int Line => (int)(parser.Current?.Start.Line ?? 1);
 
     /// <returns>The settings that could be read.</returns>
     public static IReadOnlyList<Setting> Read(TextFile file, Findings findings, ImageKind? kind = null)
@@ -107,28 +97,28 @@ internal sealed partial class SettingsFile
 
     private void ReadDocument()
     {
-        _parser.Consume<StreamStart>();
-        if (!_parser.TryConsume<DocumentStart>(out _)) return;
+        parser.Consume<StreamStart>();
+        if (!parser.TryConsume<DocumentStart>(out _)) return;
 
-        if (_parser.Accept<MappingStart>(out _)) ReadMapping(prefix: "", depth: 1);
-        else if (_parser.Current is Scalar { Value: "" }) _parser.MoveNext();
+        if (parser.Accept<MappingStart>(out _)) ReadMapping(prefix: "", depth: 1);
+        else if (parser.Current is Scalar { Value: "" }) parser.MoveNext();
         else Skip("this is not a setting", YamlSyntax.SyntaxHint);
-        _parser.Consume<DocumentEnd>();
+        parser.Consume<DocumentEnd>();
 
-        if (_parser.Accept<DocumentStart>(out _))
+        if (parser.Accept<DocumentStart>(out _))
         {
             const string problem = "a second document begins here, and the file can have only one";
-            _findings.Refuse(_path, Line, problem, "delete the --- line");
+            findings.Refuse(path, Line, problem, "delete the --- line");
         }
     }
 
     private void ReadMapping(string prefix, int depth)
     {
-        _parser.Consume<MappingStart>();
-        while (!_parser.TryConsume<MappingEnd>(out _))
+        parser.Consume<MappingStart>();
+        while (!parser.TryConsume<MappingEnd>(out _))
         {
             var line = Line;
-            var name = prefix + Text(_parser.Consume<Scalar>());
+            var name = prefix + Text(parser.Consume<Scalar>());
             if (depth > MaxDepth || name.Length > MaxNameLength)
             {
                 var problem = $"a name is longer than {MaxNameLength} characters or nested more than {MaxDepth} deep";
@@ -138,7 +128,7 @@ internal sealed partial class SettingsFile
             {
                 Skip($"{name} has an invisible character", "type the line again", line);
             }
-            else if (_parser.Accept<MappingStart>(out _))
+            else if (parser.Accept<MappingStart>(out _))
             {
                 ReadMapping(name + ".", depth + 1);
             }
@@ -154,14 +144,14 @@ internal sealed partial class SettingsFile
     private void Add(Setting setting)
     {
         if (_settings.Remove(setting.Name, out var earlier))
-            _findings.Refuse(_path, setting.Line, $"{setting.Name} is also set on line {earlier.Line}", "delete one of them");
+            findings.Refuse(path, setting.Line, $"{setting.Name} is also set on line {earlier.Line}", "delete one of them");
 
         _settings.Add(setting.Name, setting);
     }
 
     private Setting? ReadValue(string name, int line)
     {
-        if (_parser.TryConsume<SequenceStart>(out var list)) return ReadList(name, line, list.Style);
+        if (parser.TryConsume<SequenceStart>(out var list)) return ReadList(name, line, list.Style);
 
         var value = ReadScalar(name, line);
         if (value is null) return null;
@@ -173,7 +163,7 @@ internal sealed partial class SettingsFile
     {
         var items = new List<Scalar>();
         var isComplete = true;
-        while (!_parser.TryConsume<SequenceEnd>(out _))
+        while (!parser.TryConsume<SequenceEnd>(out _))
         {
             var item = ReadScalar(name, Line);
             if (item is null) isComplete = false;
@@ -188,19 +178,19 @@ internal sealed partial class SettingsFile
 
     private Scalar? ReadScalar(string name, int line)
     {
-        if (_parser.Current is Scalar { Style: ScalarStyle.Plain, Value: "" or "~" or "null" or "Null" or "NULL" })
+        if (parser.Current is Scalar { Style: ScalarStyle.Plain, Value: "" or "~" or "null" or "Null" or "NULL" })
         {
             Skip($"{name} has no value", "set a value, or delete the setting", line);
             return null;
         }
 
-        if (_parser.Current is AnchorAlias)
+        if (parser.Current is AnchorAlias)
         {
             Skip($"{name} uses a YAML alias, which Elasticsearch does not expand", "replace the alias with its value");
             return null;
         }
 
-        if (_parser.TryConsume<Scalar>(out var scalar)) return scalar;
+        if (parser.TryConsume<Scalar>(out var scalar)) return scalar;
 
         Skip($"the list {name} can hold only plain values, but an item is a map or a list", "if that item is text, put it in quotes");
         return null;
@@ -208,8 +198,8 @@ internal sealed partial class SettingsFile
 
     private void Skip(string problem, Remedy remedy, int? line = null)
     {
-        _findings.Refuse(_path, line ?? Line, problem, remedy);
-        _parser.SkipThisAndNestedEvents();
+        findings.Refuse(path, line ?? Line, problem, remedy);
+        parser.SkipThisAndNestedEvents();
     }
 
     private static string Text(Scalar scalar) => scalar.Value.Replace(MaskedOpenBrace, '{').Replace(MaskedCloseBrace, '}');
