@@ -28,8 +28,7 @@ internal sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoa
             // All at once: through the bastion each turn takes a second or two.
             var (members, mode) = (client.NodesAsync(cancellation), client.SlmStatusAsync(cancellation));
             var planned = client.SlmPoliciesAsync(cancellation);
-            var there = (await client.RepositoriesAsync(cancellation)).FirstOrDefault(each => each.Name == goal.Name);
-            var changed = there is null || !goal.Matches(there);
+            var changed = !(await client.RepositoriesAsync(cancellation)).Any(goal.Matches);
             if (changed)
             {
                 progress.Report(new($"repository {goal.Name}", "registering", Detail: goal.Type));

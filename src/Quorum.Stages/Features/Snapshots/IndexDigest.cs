@@ -21,7 +21,6 @@ internal sealed record IndexDigest(long Count, string Sha256)
     /// <summary>All that was written so far. An index of more documents than <paramref name="most"/> gets an empty checksum.</summary>
     public static async Task<IndexDigest> ReadUpToAsync(ElasticsearchClient client, string index, long most, CancellationToken cancellation)
     {
-        ArgumentNullException.ThrowIfNull(client);
         most = Math.Min(most, MostDocuments);
         // A new client learns from this answer which way its requests go.
         if (!client.UsesRunCommand) await client.RefreshAsync(index, cancellation);

@@ -27,8 +27,6 @@ internal sealed record RepositoryGoal(string Name, string Type, IReadOnlyDiction
 
     public static RepositoryGoal For(QuorumSettings settings, InfraOutputs infra)
     {
-        ArgumentNullException.ThrowIfNull(settings);
-        ArgumentNullException.ThrowIfNull(infra);
         RepositoryGoal place = settings.Cloud == CloudKind.Aws
             ? new(DefaultName, "s3", new Dictionary<string, string?> { ["bucket"] = infra.SnapshotBucket })
             : new(DefaultName, "fs", new Dictionary<string, string?> { ["location"] = TaskDefinitionSpec.ContainerSnapshotPath });
