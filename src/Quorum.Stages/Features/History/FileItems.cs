@@ -14,8 +14,6 @@ namespace Quorum.Features.History;
 /// </summary>
 internal static class FileItems
 {
-    private const string Infra = "infra";
-
     public static IEnumerable<(Item, string)> ForNodes(QuorumSettings settings)
     {
         // Problems in the files are ignored here, because BuildImage reports them.
@@ -48,17 +46,17 @@ internal static class FileItems
 
     public static IEnumerable<(Item, string)> ForInfra(string root)
     {
-        var folder = new DirectoryInfo(Path.Combine(root, Infra));
+        var folder = new DirectoryInfo(Path.Combine(root, SourceFolders.Infra));
         return
             from file in folder.Exists ? SourcesIn(folder) : []
             let path = Path.GetRelativePath(folder.FullName, file.FullName).Replace('\\', '/')
             let text = TextFile.ReadAll(file.FullName).ReplaceLineEndings("\n")
-            select FileItem(Infra, path, new(Encoding.UTF8.GetBytes(text)));
+            select FileItem(SourceFolders.Infra, path, new(Encoding.UTF8.GetBytes(text)));
     }
 
     /// <summary>Returns true for a file of <c>infra/</c> that <see cref="ForInfra"/> would not list.</summary>
     public static bool IsUnused(Item item) =>
-        item.Kind == ItemKind.File && item.Name.Split('/') is [Infra, .. var path] && !path.All(IsSource);
+        item.Kind == ItemKind.File && item.Name.Split('/') is [SourceFolders.Infra, .. var path] && !path.All(IsSource);
 
     private static IEnumerable<FileSystemInfo> SourcesIn(DirectoryInfo folder) => folder.EnumerateFileSystemInfos()
         .Where(item => item.LinkTarget is null && IsSource(item.Name))

@@ -103,11 +103,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         {
             if (DivergenceFrom(part?.Commit) is not { } divergence) return true;
 
-            return record.History.ManifestOf(part) is { } deployed
-                && ThreeWayComparison.UndoneChanges(
-                    deployed,
-                    manifestOf(context.Desired),
-                    _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf)) is [];
+            return record.History.ManifestOf(part) is { } deployed && CompareWithHistory(deployed, divergence, manifestOf) is [];
         }
     }
 
@@ -129,12 +125,17 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
             return [];
         if (_pastConfigurations.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
-        // The checkout may overwrite a deployed value only if one of its own commits once had that value. Search the commits oldest first,
-        // because the oldest usually matches.
-        var undone = ThreeWayComparison.UndoneChanges(
-            deployed, manifestOf(context.Desired), _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf));
+        var undone = CompareWithHistory(deployed, divergence, manifestOf);
         var unintended = undone.Where(change => !change.Item.IsDerived && !IsFromCommandLine(change.Item) && HasAnEffect(change));
         return [new(divergence, [.. unintended.Select(Removal.ForUndoneChange)])];
+    }
+
+    /// <summary>Returns the checkout's changes that overwrite a deployed value which none of its own commits has had.</summary>
+    private List<Difference> CompareWithHistory(Manifest deployed, Divergence divergence, Func<Configuration, Manifest> manifestOf)
+    {
+        // Search the commits oldest first, because the oldest usually matches.
+        var pastVersions = _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf);
+        return ThreeWayComparison.UndoneChanges(deployed, manifestOf(context.Desired), pastVersions);
     }
 
     /// <summary>
