@@ -40,10 +40,9 @@ internal static partial class ProfilesSettings
             return context;
         }
 
-        ContextEntry profileEntry = new(SettingsFile.Path, ContextKind.File, executable: false, "", []);
+        var profileEntry = new ContextEntry(SettingsFile.Path, ContextKind.File, Executable: false, "", new(() => File.OpenRead(file)));
         var others = context.Entries.Where(entry => entry.Path != profileEntry.Path);
-        profileEntry = profileEntry with { Content = new(() => File.OpenRead(file)) };
-        return context with { Entries = [.. others.Append(profileEntry).OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
+        return context.WithEntries(others.Append(profileEntry));
     }
 
     public static Problem MisplacedFileProblem => new(

@@ -121,6 +121,10 @@ internal sealed record BuildContext(
         }
     }
 
+    /// <summary>Replaces the entries, and keeps them in the order of their paths, on which the image's tag depends.</summary>
+    internal BuildContext WithEntries(IEnumerable<ContextEntry> entries) =>
+        this with { Entries = [.. entries.OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
+
     internal BuildContext WithDockerfile(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);

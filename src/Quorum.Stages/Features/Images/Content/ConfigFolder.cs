@@ -54,17 +54,15 @@ internal sealed partial class ConfigFolder(
         // values.
         var inReadingOrder = context.Entries
             .OrderBy(entry => layout.ConfigNames[entry.Path].FirstOrDefault(IsSettingsOrJvmOptions), StringComparer.Ordinal);
-        var entries = inReadingOrder
-            .Select(entry => entry.Kind == ContextKind.File ? entry with { Content = PrepareContent(entry, plugins) } : entry)
-            .OrderBy(entry => entry.Path, StringComparer.Ordinal)
-            .ToList();
+        var prepared = context.WithEntries(inReadingOrder
+            .Select(entry => entry.Kind == ContextKind.File ? entry with { Content = PrepareContent(entry, plugins) } : entry));
 
         _jvmOptions.ReadVariables(BuildContext.DockerfileName, variables);
         _jvmOptions.CheckHeap(nodes);
         _jvmOptions.CheckUnknownOptions(majorVersion);
         if (review.IsStockImage) _jvmOptions.CheckLogFolders();
-        WarnIfSettingsAreReplaced(entries);
-        return context with { Entries = entries };
+        WarnIfSettingsAreReplaced(prepared.Entries);
+        return prepared;
     }
 
     private static ContextEntry ResolveLink(ContextEntry entry, BuildContext context)
@@ -83,11 +81,11 @@ internal sealed partial class ConfigFolder(
 
     private static bool IsInConfig(string path) => path.StartsWith("config/", StringComparison.Ordinal);
 
-    private void WarnIfSettingsAreReplaced(List<ContextEntry> entries)
+    private void WarnIfSettingsAreReplaced(IReadOnlyList<ContextEntry> entries)
     {
         var source = layout.ConfigNames.FirstOrDefault(names => names.Contains(SettingsFile.Path))?.Key;
         if (source is null or SettingsFile.Path) return;
-        if (!entries.Exists(entry => entry.Path == SettingsFile.Path)) return;
+        if (!entries.Any(entry => entry.Path == SettingsFile.Path)) return;
 
         var problem = $"the Dockerfile replaces this file with {source}";
         findings.Warn(SettingsFile.Path, null, problem, "keep all settings in one of the two files");

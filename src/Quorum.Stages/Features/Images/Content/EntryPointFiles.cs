@@ -53,6 +53,6 @@ internal static class EntryPointFiles
             entries[name] = new(name, ContextKind.File, executable: name == Script, "", Read(name));
         }
 
-        return context with { Entries = [.. entries.Values.OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
+        return context.WithEntries(entries.Values);
     }
 }

@@ -86,11 +86,7 @@ internal static class KibanaSource
         // Add an empty placeholder for the Dockerfile, which the Docker engine needs in the archive. Its text is generated later.
         entries.Remove(DockerfileName);
         ContextEntry dockerfile = new(DockerfileName, ContextKind.File, executable: false, "", []);
-        return context with
-        {
-            Entries = [.. entries.Values.OrderBy(entry => entry.Path, StringComparer.Ordinal)],
-            ControlFiles = [dockerfile],
-        };
+        return context.WithEntries(entries.Values) with { ControlFiles = [dockerfile] };
     }
 
     private static string WithQuorumsSteps(string teamText, BuildContext context, TextFile file)
