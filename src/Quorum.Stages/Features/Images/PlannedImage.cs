@@ -44,7 +44,6 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var allHaveRoles = slots.All(slot => slot.Roles.Count > 0);
         var nodes = new PlannedNodes(smallest, TaskDefinitionSpec.MemoryMiB(smallest), allHaveRoles)
         {
-            SmallestVolumeGiB = slots.Where(slot => slot.HoldsData).Min(slot => (int?)slot.VolumeSize),
             UseImagesHeap = typesUsingImageHeap.Any(),
             DataSlots = [.. slots.Where(slot => slot.HoldsData)],
             ReindexFrom = settings.Cloud == CloudKind.Aws ? settings.Infra.ReindexFrom : null,

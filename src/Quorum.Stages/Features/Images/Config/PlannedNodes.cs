@@ -11,7 +11,7 @@ namespace Quorum.Features.Images.Config;
 internal sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool AllHaveRoles)
 {
     /// <summary>The smallest volume that holds shards, in GiB. It is null when it is not known.</summary>
-    internal int? SmallestVolumeGiB { get; init; }
+    internal int? SmallestVolumeGiB => DataSlots.Min(slot => (int?)slot.VolumeSize);
 
     /// <summary>
     /// The ADDRESS:PORT that the nodes' firewall lets them reach for a remote reindex (the option <c>reindexFrom</c>). Null unless the

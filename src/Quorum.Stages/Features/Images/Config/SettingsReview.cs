@@ -58,7 +58,7 @@ internal sealed partial class SettingsReview(
         var settingProblem = ManagedSettings.Check(setting, nodes)
             ?? CheckLogFolder(setting)
             ?? CheckSharedFolders(setting)
-            ?? CheckWatermark(setting)
+            ?? WatermarkCheck.Check(setting, nodes)
             ?? ReindexFirewallCheck.Check(setting.Name, setting.Values, nodes.ReindexFrom);
         var isKept = settingProblem is null || settingProblem.Handling == SettingHandling.Kept;
         var isSecret = isKept && SecretSettings.ReportIfSecret(ImageKind.Elasticsearch, _file, setting, findings);
@@ -125,11 +125,6 @@ internal sealed partial class SettingsReview(
         else
             findings.Warn(file, line, $"{name} has a value with which a node will probably not start", $"write {expected}");
     }
-
-    private SettingProblem? CheckWatermark(Setting setting) =>
-        nodes.SmallestVolumeGiB is { } volume && setting.Values is [var value]
-            ? WatermarkCheck.Check(setting.Name, value, volume)
-            : null;
 
     private void CheckName(Setting setting)
     {

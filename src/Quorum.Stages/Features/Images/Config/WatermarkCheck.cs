@@ -15,6 +15,9 @@ internal static class WatermarkCheck
 
     private const double BytesPerGiB = 1L << 30;
 
+    public static SettingProblem? Check(Setting setting, PlannedNodes nodes) =>
+        nodes.SmallestVolumeGiB is { } volume && setting.Values is [var value] ? Check(setting.Name, value, volume) : null;
+
     /// <param name="volumeGiB">The smallest volume that holds shards.</param>
     /// <returns>Null if the setting is not a disk watermark, or if the watermark leaves enough space.</returns>
     public static SettingProblem? Check(string setting, string value, int volumeGiB)

@@ -57,10 +57,8 @@ internal static partial class StepReview
         var name = SettingOf(variable.Name);
         if (name is null || variable.Values is [""]) return;
 
-        var settingProblem = ManagedSettings.Check(variable with { Name = name }, nodes);
-        if (nodes.SmallestVolumeGiB is { } volume && variable.Values is [var value])
-            settingProblem ??= WatermarkCheck.Check(name, value, volume);
-
+        var setting = variable with { Name = name };
+        var settingProblem = ManagedSettings.Check(setting, nodes) ?? WatermarkCheck.Check(setting, nodes);
         if (settingProblem is { Handling: SettingHandling.Refused })
             findings.Refuse(File, variable.Line, $"ENV {variable.Name} {settingProblem.What}", settingProblem.Remedy);
 
