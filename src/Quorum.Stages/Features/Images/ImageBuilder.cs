@@ -14,6 +14,8 @@ internal sealed class ImageBuilder(DockerEngine engine, BuildContext context, st
     /// <summary>Installing packages is silent for a few minutes at most.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(20);
 
+    private readonly Dockerfile _dockerfile = new(Encoding.UTF8.GetString(context.Dockerfile));
+
     /// <summary>Reads a variable of this process.</summary>
     internal Func<string, string?> Variable { get; init; } = RunEnvironment.Get;
 
@@ -56,21 +58,19 @@ internal sealed class ImageBuilder(DockerEngine engine, BuildContext context, st
     private async Task<BuildContext> WithProxyAsync(
         IDictionary<string, string> arguments, CancellationToken cancellation)
     {
-        var dockerfile = new Dockerfile(Encoding.UTF8.GetString(context.Dockerfile));
-        if (!dockerfile.Instructions.Exists(step => step.Is("RUN"))) return context;
+        if (!_dockerfile.Instructions.Exists(step => step.Is("RUN"))) return context;
 
         var proxy = await BuildProxy.FindAsync(engine.Client, Variable, cancellation);
         if (proxy is null) return context;
 
         foreach (var (name, value) in proxy.Arguments) arguments.TryAdd(name, value);
-        return context.WithDockerfile(dockerfile.WithFirstSteps([$"ARG {BuildProxy.JavaVariable}"]));
+        return context.WithDockerfile(_dockerfile.WithFirstSteps([$"ARG {BuildProxy.JavaVariable}"]));
     }
 
     /// <summary>The engine gets the logins of the registries that this build names, and no others.</summary>
     private async Task<List<AuthConfig>> LoginsAsync(IDictionary<string, string> arguments, CancellationToken cancellation)
     {
-        var dockerfile = new Dockerfile(Encoding.UTF8.GetString(context.Dockerfile));
-        var images = dockerfile.Instructions.Select(step => step.Image).OfType<string>().Where(image => !image.Contains('$'));
+        var images = _dockerfile.Instructions.Select(step => step.Image).OfType<string>().Where(image => !image.Contains('$'));
         if (arguments.TryGetValue("BASE_IMAGE", out var baseImage)) images = images.Append(baseImage);
 
         var logins = new List<AuthConfig>();

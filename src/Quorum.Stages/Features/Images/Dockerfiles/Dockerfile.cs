@@ -70,8 +70,6 @@ internal sealed partial class Dockerfile(string text)
 {
     public const string PluginTool = "elasticsearch-plugin";
 
-    private List<Func<string, bool>>? _sourceMatchers;
-
     public List<Instruction> Instructions { get; } = [.. ParseInstructions(text)];
 
     /// <summary>
@@ -82,12 +80,10 @@ internal sealed partial class Dockerfile(string text)
     /// <summary>The variables set by ENV steps, each with its final value and the line number where that value is set.</summary>
     public List<Setting> Environment => field ??= ReadEnvironment();
 
+    private List<Func<string, bool>> SourceMatchers => field ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)];
+
     /// <summary>Returns true if a COPY or ADD step may copy the given path of the build context.</summary>
-    public bool Copies(string path)
-    {
-        _sourceMatchers ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)];
-        return _sourceMatchers.Exists(matches => matches(path));
-    }
+    public bool Copies(string path) => SourceMatchers.Exists(matches => matches(path));
 
     /// <summary>
     /// Returns a predicate for the paths that a COPY source matches. A variable in the source matches anything, and a malformed pattern
