@@ -9,10 +9,15 @@ using Quorum.Foundation;
 namespace Quorum.Features.Logins;
 
 /// <summary>The base class of the commands that manage logins: Application, Shipper, Monitoring and Reader.</summary>
-internal abstract record LoginCommand : Command
+internal abstract record LoginCommand(
+    AccountKind Kind, string? NameOption, string? ActionOption,
+    string? IndicesOption = null, string? RightsOption = null, string? KeyOption = null) : Command
 {
+    public override Effect Effect => NameOption is null ? Effect.Reads : Effect.ChangesCluster;
+
     /// <summary>The parsed and validated options.</summary>
-    private AccountRequest Request => field ??= Read();
+    /// <exception cref="InputException">An option is wrong.</exception>
+    private AccountRequest Request => field ??= AccountRequest.Read(Kind, NameOption, ActionOption, IndicesOption, RightsOption, KeyOption);
 
     private string PermissionVerb => Request.Kind switch
     {
@@ -75,9 +80,6 @@ internal abstract record LoginCommand : Command
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(Request));
-
-    /// <exception cref="InputException">An option is wrong.</exception>
-    protected abstract AccountRequest Read();
 
     private async Task<StageOutcome> ManageAsync(CommandRun run, ProvisionedCluster cluster)
     {

@@ -1,17 +1,10 @@
-using Quorum.Base.Running;
-
 namespace Quorum.Features.Logins;
 
 /// <summary>
 /// Gives a person a login that may read some indices. If no login name is specified, the command lists the existing logins.
 /// </summary>
-internal sealed record ReaderCommand(
-    string? ReaderName, string? ReaderIndices, string? LoginAction) : LoginCommand
+internal sealed record ReaderCommand(string? ReaderName, string? ReaderIndices, string? LoginAction)
+    : LoginCommand(AccountKind.Reader, ReaderName, LoginAction, ReaderIndices)
 {
     public override string Example => "--reader-name ann --reader-indices shop-books";
-
-    public override Effect Effect => ReaderName is null ? Effect.Reads : Effect.ChangesCluster;
-
-    protected override AccountRequest Read() => AccountRequest.Read(
-        AccountKind.Reader, ReaderName, LoginAction, ReaderIndices);
 }
