@@ -67,11 +67,7 @@ internal sealed partial record Account(string Name, IReadOnlyList<string> Roles,
     /// <summary>
     /// Returns an application account. An application named <c>shop</c> may use the indices <c>shop</c> and <c>shop-*</c>.
     /// </summary>
-    public static Account Application(string name)
-    {
-        var role = ApplicationRole.For(name, ApplicationRights.Narrow);
-        return new(name, [role.Name], role);
-    }
+    public static Account Application(string name) => WithOwnRole(name, ApplicationRole.For(name, ApplicationRights.Narrow));
 
     /// <summary>Returns a copy of this application that has the given permissions.</summary>
     internal Account WithPermissions(ApplicationRights permissions) =>
@@ -86,11 +82,7 @@ internal sealed partial record Account(string Name, IReadOnlyList<string> Roles,
         WithIndexRole(name, $"quorum_shipper_{name}", indices, ["create_doc", "auto_configure"]);
 
     /// <summary>Returns an account for a metrics collector, which can read statistics but no documents.</summary>
-    internal static Account Monitoring(string name)
-    {
-        var role = MonitoringRole.For(name);
-        return new(name, [role.Name], role);
-    }
+    internal static Account Monitoring(string name) => WithOwnRole(name, MonitoringRole.For(name));
 
     /// <param name="indices">Index names or patterns.</param>
     public static Account Reader(string name, IEnumerable<string> indices) =>
@@ -141,9 +133,10 @@ internal sealed partial record Account(string Name, IReadOnlyList<string> Roles,
     private static Account WithIndexRole(string name, string role, IEnumerable<string> indices, string[] permissions)
     {
         var indexPrivileges = indices.Distinct().Select(pattern => new IndexRights(pattern, permissions));
-        var ownRole = new ClusterRole(role, [.. ConnectPrivileges], [.. indexPrivileges]);
-        return new(name, [role], ownRole);
+        return WithOwnRole(name, new(role, [.. ConnectPrivileges], [.. indexPrivileges]));
     }
+
+    private static Account WithOwnRole(string name, ClusterRole role) => new(name, [role.Name], role);
 
     [GeneratedRegex(@"^[a-z][a-z0-9._-]{0,39}\z")]
     private static partial Regex ValidName();
