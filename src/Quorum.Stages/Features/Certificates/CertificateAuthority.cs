@@ -17,7 +17,7 @@ internal sealed record NodeIdentity(string CertificatePem, string KeyPem)
 /// The cluster's own CA. It signs only the nodes' certificates. Uses ECDSA on P-256, which every client reads and which is small enough for
 /// SSM's limit of 4 KB per parameter.
 /// </summary>
-internal sealed class CertificateAuthority : IDisposable
+internal sealed class CertificateAuthority(X509Certificate2 caCertificate, ECDsa caKey) : IDisposable
 {
     /// <summary>Lifetime of the CA. A deployment extends it in the last third.</summary>
     public static readonly TimeSpan CaValidity = TimeSpan.FromDays(5 * 365);
@@ -29,15 +29,10 @@ internal sealed class CertificateAuthority : IDisposable
 
     internal const string ServerAuthentication = "1.3.6.1.5.5.7.3.1", ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
-    private readonly ECDsa _key;
-    private readonly X509Certificate2 _certificate;
-
-    private CertificateAuthority(X509Certificate2 certificate, ECDsa key) => (_certificate, _key) = (certificate, key);
-
     /// <summary>Only the certificate, PEM.</summary>
-    public string CertificatePem => _certificate.ExportCertificatePem() + "\n";
+    public string CertificatePem => caCertificate.ExportCertificatePem() + "\n";
 
-    public DateTimeOffset NotAfter => new(_certificate.NotAfter.ToUniversalTime());
+    public DateTimeOffset NotAfter => new(caCertificate.NotAfter.ToUniversalTime());
 
     public static CertificateAuthority Create(string clusterName, DateTimeOffset now)
     {
@@ -86,17 +81,17 @@ internal sealed class CertificateAuthority : IDisposable
     /// <summary>Returns the same CA with a whole life before it. Only the end and the serial number differ.</summary>
     internal CertificateAuthority Extend(DateTimeOffset now)
     {
-        var key = ECDsa.Create(_key.ExportParameters(includePrivateParameters: true));
-        var name = _certificate.SubjectName;
+        var key = ECDsa.Create(caKey.ExportParameters(includePrivateParameters: true));
+        var name = caCertificate.SubjectName;
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
-        foreach (var extension in _certificate.Extensions) request.CertificateExtensions.Add(extension);
+        foreach (var extension in caCertificate.Extensions) request.CertificateExtensions.Add(extension);
 
-        var begins = _certificate.NotBefore.ToUniversalTime();
+        var begins = caCertificate.NotBefore.ToUniversalTime();
         return new(request.Create(name, X509SignatureGenerator.CreateForECDsa(key), begins, now + CaValidity, Serial()), key);
     }
 
     /// <summary>Certificate and private key; a secret.</summary>
-    public string ToPem() => CertificatePem + _key.ExportPkcs8PrivateKeyPem() + "\n";
+    public string ToPem() => CertificatePem + caKey.ExportPkcs8PrivateKeyPem() + "\n";
 
     /// <param name="names">DNS names the node answers to.</param>
     /// <param name="addresses">Addresses it answers to.</param>
@@ -117,21 +112,21 @@ internal sealed class CertificateAuthority : IDisposable
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(
-                _certificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().First()));
+                caCertificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().First()));
         var alternatives = new SubjectAlternativeNameBuilder();
         foreach (var name in names.Distinct(StringComparer.Ordinal)) alternatives.AddDnsName(name);
         foreach (var address in addresses.Distinct()) alternatives.AddIpAddress(address);
         request.CertificateExtensions.Add(alternatives.Build());
         var until = now + NodeValidity < NotAfter ? now + NodeValidity : NotAfter;
         using var certificate = request.Create(
-            _certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(_key), now - SigningDates.ClockSkew, until, Serial());
+            caCertificate.SubjectName, X509SignatureGenerator.CreateForECDsa(caKey), now - SigningDates.ClockSkew, until, Serial());
         return new(certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 
     public void Dispose()
     {
-        _certificate.Dispose();
-        _key.Dispose();
+        caCertificate.Dispose();
+        caKey.Dispose();
     }
 
     // Positive, as RFC 5280 requires, and long enough to be unique.

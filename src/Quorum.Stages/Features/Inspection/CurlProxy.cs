@@ -7,26 +7,17 @@ namespace Quorum.Features.Inspection;
 /// A local proxy to the cluster, with a curl configuration file for using it. The file redirects 127.0.0.1:9200 to the proxy's actual port,
 /// so the commands in the manual work with every access method.
 /// </summary>
-internal sealed class CurlProxy : IDisposable
+internal sealed class CurlProxy(string root, HttpMessageInvoker http, IReadOnlyList<Uri> nodes, int port) : IDisposable
 {
     public const string DefaultAddress = "127.0.0.1:9200";
 
-    private readonly HttpMessageInvoker _http;
-    private readonly LocalProxy _proxy;
-    private readonly string _root;
+    private readonly LocalProxy _proxy = new(http, nodes, port);
     private string? _file;
-
-    private CurlProxy(string root, HttpMessageHandler clusterHandler, IReadOnlyList<Uri> nodes, int port)
-    {
-        _root = root;
-        _http = new(clusterHandler);
-        _proxy = new(_http, nodes, port);
-    }
 
     /// <summary>
     /// The path of the curl configuration file, relative to the repository root. Anyone who can read the file can use the proxy.
     /// </summary>
-    public string OptionsFile => Path.GetRelativePath(_root, _file!);
+    public string OptionsFile => Path.GetRelativePath(root, _file!);
 
     public Uri Address => _proxy.Address;
 
@@ -44,7 +35,7 @@ internal sealed class CurlProxy : IDisposable
     public static async Task<CurlProxy> StartAsync(
         CommandRun run, HttpMessageHandler clusterHandler, IReadOnlyList<Uri> nodes, int port)
     {
-        var proxy = new CurlProxy(run.Settings.Root, clusterHandler, nodes, port);
+        var proxy = new CurlProxy(run.Settings.Root, new(clusterHandler), nodes, port);
         try
         {
             proxy._proxy.Start();
@@ -65,6 +56,6 @@ internal sealed class CurlProxy : IDisposable
     {
         if (_file is not null) File.Delete(_file);
         _proxy.Dispose();
-        _http.Dispose();
+        http.Dispose();
     }
 }

@@ -9,7 +9,7 @@ namespace Quorum.Hosting.Reports;
 /// The roll as a picture of slots × time, with the health above and the proof's gaps and the waits below. Times are percentages,
 /// so that the picture fits any width while its text keeps its size.
 /// </summary>
-internal sealed class TimelineSvg
+internal sealed class TimelineSvg(RollTimeline roll)
 {
     private const double BandHeight = 14, AxisHeight = 26, ZoneHeight = 16, Space = 8, TallRow = 22, LowRow = 14;
 
@@ -25,12 +25,9 @@ internal sealed class TimelineSvg
         [0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 43200, 86400];
 
     private readonly HtmlPage _names = new(), _bars = new();
-    private readonly DateTimeOffset _start;
-    private readonly TimeSpan _length;
+    private readonly DateTimeOffset _start = roll.Started;
+    private readonly TimeSpan _length = roll.Ended > roll.Started ? roll.Ended - roll.Started : TimeSpan.FromSeconds(1);
     private double _top, _bottom;
-
-    private TimelineSvg(RollTimeline roll) =>
-        (_start, _length) = (roll.Started, roll.Ended > roll.Started ? roll.Ended - roll.Started : TimeSpan.FromSeconds(1));
 
     internal static string Class(SlotActivity activity) => activity.ToString().ToLowerInvariant();
 
