@@ -43,9 +43,7 @@ internal sealed class CertificateAuthority(X509Certificate2 caCertificate, ECDsa
         var name = new X500DistinguishedName(
             $"CN={clusterName} CA {identifier.SubjectKeyIdentifier![..(2 * ShownIdBytes)].ToLowerInvariant()}, O=Quorum");
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(
-            new X509BasicConstraintsExtension(
-                certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true));
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(identifier);
@@ -102,9 +100,7 @@ internal sealed class CertificateAuthority(X509Certificate2 caCertificate, ECDsa
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         if (keyPem is not null) key.ImportFromPem(keyPem);
         var request = new CertificateRequest(new X500DistinguishedName($"CN={node}, O=Quorum"), key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(
-            new X509BasicConstraintsExtension(
-                certificateAuthority: false, hasPathLengthConstraint: false, pathLengthConstraint: 0, critical: true));
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         // On the transport layer every node is both client and server.
         request.CertificateExtensions.Add(
