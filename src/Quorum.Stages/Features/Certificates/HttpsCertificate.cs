@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Features.Certificates;
@@ -10,17 +9,10 @@ namespace Quorum.Features.Certificates;
 /// <param name="ChainAndKey">The certificate, followed by the intermediate CAs, and its key.</param>
 internal sealed record HttpsCertificate(NodeIdentity ChainAndKey, string RootPem)
 {
-    private const int IdBytes = 6;
+    private const int IdDigits = 12;
 
     /// <summary>A short hash of the chain. It changes when any of the certificates does.</summary>
-    public string Id
-    {
-        get
-        {
-            var chain = Encoding.UTF8.GetBytes(ChainAndKey.CertificatePem + RootPem);
-            return Convert.ToHexStringLower(SHA256.HashData(chain)[..IdBytes]);
-        }
-    }
+    public string Id => ShortHash.Of(ChainAndKey.CertificatePem + RootPem)[..IdDigits];
 
     /// <param name="parameterName">The parameter's name, for messages.</param>
     /// <param name="pem">Key, certificate and CAs, in any order.</param>

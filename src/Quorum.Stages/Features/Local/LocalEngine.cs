@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Quorum.Base.Clients.Docker;
+using Quorum.Base.Running;
 using Quorum.Base.Running.Display;
 using Quorum.Foundation;
 
@@ -142,14 +143,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         var body = (failure as DockerApiException)?.ResponseBody;
         if (string.IsNullOrEmpty(body)) return failure.Message;
 
-        try
-        {
-            var response = JsonNode.Parse(body) as JsonObject;
-            return response?["message"]?.ToString() ?? body;
-        }
-        catch (JsonException)
-        {
-            return body;
-        }
+        var response = RecordStore.Parse<JsonObject>(body, JsonSerializerOptions.Default);
+        return response?["message"]?.ToString() ?? body;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
         var cluster = context.Settings.ClusterName;
         List<string> liveStates = ["pending", "running"];
-        var instances = await CallAsync("DescribeInstances", () => Ec2.TaggedAsync(cluster, SlotTag, [], liveStates, cancellation));
+        var instances = await Ec2.InstancesAsync(cluster, SlotTag, [], liveStates, cancellation);
         var volumes = await Ec2.SlotVolumesAsync(cluster, cancellation);
         var registered = (await context.EcsCluster.InstancesAsync(cancellation)).Select(instance => instance.Ec2InstanceId).ToHashSet();
 
@@ -110,12 +110,10 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
     private TimeSpan AgeOf(DateTime? since) => since is { } time ? context.Clock.Now - time.ToUniversalTime() : TimeSpan.Zero;
 
-    private Task<T> CallAsync<T>(string operation, Func<Task<T>> call) => AwsFailures.Classify($"ec2:{operation}", call, cancellation);
-
     /// <summary>
     /// Runs an EC2 call, and returns null or false if it fails. An IAM role that an earlier Quorum release created may lack the permission
     /// for the call.
     /// </summary>
     private Task<T?> TryReadAsync<T>(string operation, Func<Task<T?>> call) =>
-        AwsFailures.OrElse<T?>(_ => default, () => CallAsync(operation, call));
+        AwsFailures.OrElse<T?>(_ => default, () => AwsFailures.Classify($"ec2:{operation}", call, cancellation));
 }

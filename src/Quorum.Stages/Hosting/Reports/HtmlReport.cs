@@ -246,8 +246,7 @@ internal static class HtmlReport
 
     private static string Or(string text) => text.Length > 0 ? text : "–";
 
-    private static string Short(string digest) =>
-        digest.Split(':')[^1] is var hash && hash.Length > DigestShown ? hash[..DigestShown] : hash;
+    private static string Short(string digest) => Words.Cut(digest.Split(':')[^1], DigestShown, mark: "");
 
     private static string State(SlotStatus slot) =>
         !slot.InCluster ? "not in the cluster"
