@@ -1,5 +1,4 @@
 using Quorum.Base.Clients.Aws;
-using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Internet;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Deployments;
@@ -37,7 +36,8 @@ internal sealed record VerifyCommand : Command
         foreach (var line in BackupCheck.WritePolicies(context.Settings.Infra, context.Artifacts)) run.Output.Say(line);
 
         var runningVersions = await context.DeployedImages.VersionsAsync(run.Cancellation);
-        var client = runningVersions.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
+        var hasNodes = runningVersions.Count > 0 && await cluster.NodesAsync(run.Cancellation) is [_, ..];
+        var client = hasNodes ? await cluster.ClientAsync(ClusterUse.Deploy, run.Cancellation) : null;
         using var downloadClient = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloadClient, context.Clock);
         var facts = await reader.ReadAsync(runningVersions, client, runsWriteChecks, run.Cancellation);
@@ -56,17 +56,6 @@ internal sealed record VerifyCommand : Command
 
         run.Results.Verify.Checks = result;
         return outcome;
-    }
-
-    /// <summary>Returns a client for the cluster, or null if no slot has an instance yet.</summary>
-    private static async Task<ElasticsearchClient?> ConnectAsync(
-        ProvisionedCluster cluster, CancellationToken cancellation)
-    {
-        var nodes = await cluster.NodesAsync(cancellation);
-        if (nodes.Count == 0) return null;
-
-        var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
-        return cluster.Connect(login, nodes);
     }
 
     private StageOutcome Evaluate(VerifyResult result)
