@@ -17,19 +17,16 @@ internal static class OverprivilegedLogins
     public static async Task<StageOutcome> AddToAsync(
         StageOutcome outcome, ClusterAccounts accounts, CancellationToken cancellation)
     {
-        IReadOnlyList<Account> overprivilegedAccounts;
         try
         {
-            overprivilegedAccounts = await accounts.ApplicationsWithWideRightsAsync(cancellation);
+            var overprivileged = await accounts.ApplicationsWithWideRightsAsync(cancellation);
+            return outcome.Warn(overprivileged.Select(account => Problem.Warning(WarningFor(account.Name), AdviceToNarrow(account))));
         }
         catch (ElasticsearchException failure)
         {
             var warning = $"the permissions of the applications were not checked: {failure.Message}";
             return outcome.Warn(warning);
         }
-
-        foreach (var account in overprivilegedAccounts) outcome = outcome.Warn(WarningFor(account.Name));
-        return outcome.Advising(Remedy.Join(overprivilegedAccounts.Select(AdviceToNarrow)));
     }
 
     private static string WarningFor(string name) =>
