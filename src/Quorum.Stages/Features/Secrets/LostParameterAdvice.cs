@@ -14,34 +14,26 @@ internal static class LostParameterAdvice
     /// Throws if an SSM parameter that an ECS task needs is missing. Used by commands that restart tasks but cannot restore parameters.
     /// </summary>
     /// <exception cref="StageException">A task could not start again.</exception>
-    public static async Task RequireNoneLostAsync(StageContext context, CancellationToken cancellation)
-    {
-        var lost = await LostParameters.FindAsync(context, cancellation);
-        ThrowIfAnyNeeded(lost, name => !IsUnneededAfterDeploy(lost.Names, name));
-    }
+    public static Task RequireNoneLostAsync(StageContext context, CancellationToken cancellation) =>
+        RequireAsync(context, (names, name) => !IsUnneededAfterDeploy(names, name), cancellation);
 
     /// <summary>Throws if an SSM parameter that a slot needs is missing. Used by commands that restart slots but not Kibana.</summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
-    public static async Task RequireSlotParametersAsync(StageContext context, CancellationToken cancellation)
-    {
-        var lost = await LostParameters.FindAsync(context, cancellation);
-        ThrowIfAnyNeeded(lost, name => !IsKibanaParameter(lost.Names, name) && !IsUnneededAfterDeploy(lost.Names, name));
-    }
+    public static Task RequireSlotParametersAsync(StageContext context, CancellationToken cancellation) =>
+        RequireAsync(context, (names, name) => !IsKibanaParameter(names, name) && !IsUnneededAfterDeploy(names, name), cancellation);
 
     /// <summary>
     /// Throws if the slots' current task definitions refer to a missing SSM parameter, including the team's secure settings. Used by
     /// commands that restart slots without registering a new task definition.
     /// </summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
-    public static async Task RequireCurrentRevisionParametersAsync(StageContext context, CancellationToken cancellation)
+    public static Task RequireCurrentRevisionParametersAsync(StageContext context, CancellationToken cancellation) =>
+        RequireAsync(context, (names, name) => !IsKibanaParameter(names, name), cancellation);
+
+    private static async Task RequireAsync(StageContext context, Func<SecretNames, string, bool> isNeeded, CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
-        ThrowIfAnyNeeded(lost, name => !IsKibanaParameter(lost.Names, name));
-    }
-
-    private static void ThrowIfAnyNeeded(LostParameters lost, Func<string, bool> isNeeded)
-    {
-        var needed = lost.NeededByTasks.Where(isNeeded).ToList();
+        var needed = lost.NeededByTasks.Where(name => isNeeded(lost.Names, name)).ToList();
         if (needed is []) return;
 
         var problem = ProblemOf(lost with { NeededByTasks = needed, NeededByLogins = [] });
