@@ -81,15 +81,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         var before = await ReadAsync(cancellation);
         if (before.Service is not null) await UpdateAsync(new() { DesiredCount = 0 }, cancellation);
 
-        var wait = new Wait("Kibana's tasks to stop", StopTimeout, Backoff, clock);
-        if (!await wait.UntilAsync(HaveStoppedAsync, cancellation))
+        if (!await WaitUntilAsync("Kibana's tasks to stop", state => !state.LiveTasks.Any(), cancellation))
             throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopTimeout)}.", Advice.Rerun);
-
-        async Task<bool> HaveStoppedAsync()
-        {
-            var current = await ReadAsync(cancellation);
-            return !current.LiveTasks.Any();
-        }
     }
 
     /// <summary>
@@ -153,21 +146,19 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         await UpdateAsync(request, cancellation);
         if (before.Service?.DesiredCount == 1) return;
 
-        var wait = new Wait("ECS to remove Kibana's previous deployment", StopTimeout, Backoff, clock);
-        if (!await wait.UntilAsync(AreOldDeploymentsGoneAsync, cancellation))
+        if (!await WaitUntilAsync("ECS to remove Kibana's previous deployment", AreOldDeploymentsGone, cancellation))
             throw new StageException(
                 $"Kibana was not started, because its service still lists the previous ECS deployment after {Durations.Text(StopTimeout)}.",
                 Advice.Rerun);
 
         await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
 
-        async Task<bool> AreOldDeploymentsGoneAsync()
-        {
-            var current = await ReadAsync(cancellation);
-            var deployments = current.Service?.Deployments ?? [];
-            return deployments.Count > 0 && deployments.TrueForAll(deployment => deployment.TaskDefinition == revision);
-        }
+        bool AreOldDeploymentsGone(KibanaState state) =>
+            state.Service?.Deployments is [_, ..] deployments && deployments.TrueForAll(each => each.TaskDefinition == revision);
     }
+
+    private ValueTask<bool> WaitUntilAsync(string what, Func<KibanaState, bool> condition, CancellationToken cancellation) =>
+        new Wait(what, StopTimeout, Backoff, clock).UntilAsync(async () => condition(await ReadAsync(cancellation)), cancellation);
 
     /// <summary>
     /// Waits until ECS has applied an update to Kibana's service and stopped the old tasks. Stops Kibana if the update fails or times out.
