@@ -23,5 +23,7 @@ internal static class CertificateExtensions
     extension(ClusterSecrets secrets)
     {
         public ClusterMaterial Material => new(secrets.Store, secrets.Names, secrets.Infra, secrets.Clock);
+
+        public HttpsChoice Https => new(secrets.Store, secrets.Names, secrets.Infra, secrets.Clock);
     }
 }

@@ -17,12 +17,6 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     /// <summary>An advanced SSM parameter holds at most this many characters.</summary>
     private const int MaxParameterLength = 8192;
 
-    /// <summary>
-    /// True if the current certificate has expired. Clients cannot connect anyway, so Quorum replaces the certificate without waiting for
-    /// them to trust the new CA.
-    /// </summary>
-    public bool AreClientsLockedOut { get; init; }
-
     /// <returns>The HTTPS certificate that the user supplied, or null if the cluster uses the certificates that Quorum issues.</returns>
     public async Task<HttpsCertificate?> ReadAsync(string source, CancellationToken cancellation)
     {
@@ -46,7 +40,9 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     /// <param name="source">The SSM parameter with the team's certificate, or empty to use the certificates that Quorum issues.</param>
     /// <param name="clientsRestarted">True if the applications have reloaded their trusted CAs. If false, and the cluster has known
     /// applications, a certificate from a different CA is postponed to a later run.</param>
-    public async Task<HttpsChange> ApplyAsync(string source, bool clientsRestarted, CancellationToken cancellation)
+    /// <param name="hasExpired">True if the current certificate has expired. Clients cannot connect anyway, so Quorum replaces the
+    /// certificate without waiting for them to trust the new CA.</param>
+    public async Task<HttpsChange> ApplyAsync(string source, bool clientsRestarted, CancellationToken cancellation, bool hasExpired = false)
     {
         var state = TlsState.Parse(await store.ReadAsync(names.TlsState, cancellation) ?? "", names.Path);
         var wanted = await ReadAsync(source, cancellation);
@@ -69,7 +65,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
 
         var root = state.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
         var changesCa = root?.Trim() != wanted?.RootPem.Trim();
-        if (changesCa && !clientsRestarted && !AreClientsLockedOut)
+        if (changesCa && !clientsRestarted && !hasExpired)
         {
             var logins = await store.NamesAsync(names.Logins, cancellation);
             if (logins.Count > 0) return HttpsChange.WaitsForClients;

@@ -34,7 +34,9 @@ internal sealed record RenewCertificatesCommand : Command
         if (expired.IsEmpty && run.Work.Resumed is null) return NothingExpired(before);
 
         var casBefore = await ReadPublishedCasAsync(cluster, run.Cancellation);
-        if (before.HasHttpsExpired) await SwitchHttpsAsync(run, cluster);
+        var source = run.Settings.Infra.HttpsCertificate;
+        if (before.HasHttpsExpired)
+            await cluster.Secrets.Https.ApplyAsync(source, clientsRestarted: false, run.Cancellation, hasExpired: true);
 
         var currentDates = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
         var renewedDates = await renewal.ReissueExpiredAsync(currentDates, run.Cancellation);
@@ -102,15 +104,6 @@ internal sealed record RenewCertificatesCommand : Command
             // If the node rejected the login, the TLS handshake succeeded, so its certificate is valid.
             return false;
         }
-    }
-
-    private static async Task SwitchHttpsAsync(CommandRun run, ProvisionedCluster cluster)
-    {
-        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock)
-        {
-            AreClientsLockedOut = true,
-        };
-        await choice.ApplyAsync(run.Settings.Infra.HttpsCertificate, clientsRestarted: false, run.Cancellation);
     }
 
     private static Task<string?> ReadPublishedCasAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>

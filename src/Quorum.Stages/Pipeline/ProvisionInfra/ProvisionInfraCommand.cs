@@ -115,8 +115,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         if (!hasTls && source.Length == 0) return outcome;
         if (!hasTls) return outcome.Warn("httpsCertificate is ignored: the cluster has no TLS");
 
-        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
-        var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
+        var change = await cluster.Secrets.Https.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
         var origin = source.Length == 0 ? "issued by the cluster's CA" : $"in {source}";
         const string postponedWarning = "the nodes keep their current HTTPS certificate for now, "
             + "because applications load the new CA certificate from SSM only when they start";

@@ -60,8 +60,7 @@ internal static class SecretGuards
         if (source.Length == 0 || await SettingsIfTlsAsync(run) is null || await run.ClusterAsync() is not { } cluster) return;
 
         await run.SkipIfReadOnlyRoleAsync();
-        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
-        await choice.ReadAsync(source, run.Cancellation);
+        await cluster.Secrets.Https.ReadAsync(source, run.Cancellation);
     }
 
     /// <summary>
