@@ -51,21 +51,16 @@ internal sealed record SmokeResult(string ClusterName, DateTimeOffset At, TimeSp
     private StageException Failure(SmokeResult? since, List<string> changes)
     {
         var failed = Checks.Where(check => check.Verdict == Verdict.Fail).ToList();
+        if (failed.Count == 0)
+            return new("The smoke test could not run any of its checks.", $"to check the cluster, run {Advice.Status}") { Evidence = this };
+
         if (since is not null)
             changes = changes.Count == 0
                 ? [$"nothing has changed since {since.At:u}"]
                 : changes.ConvertAll(change => $"since {since.At:u}: {change}");
         var lines = failed.Select(check => $"{check.Name}: {check.Evidence}").Concat(changes);
-        return new StageException(
-            failed.Count == 0
-                ? "The smoke test could not run any of its checks."
-                : string.Join(Environment.NewLine, lines),
-            failed.Count == 0
-                ? $"to check the cluster, run {Advice.Status}"
-                : string.Join(Environment.NewLine, failed.Select(check => $"{check.Name}: {check.Remedy}")))
-        {
-            Evidence = this,
-        };
+        var remedies = failed.Select(check => $"{check.Name}: {check.Remedy}");
+        return new(string.Join(Environment.NewLine, lines), string.Join(Environment.NewLine, remedies)) { Evidence = this };
     }
 }
 
