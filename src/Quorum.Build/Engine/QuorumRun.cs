@@ -115,7 +115,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         if (_started is not var (display, runFile)) return;
 
         // Nuke also stops without a failed target, for example if a target lacks a parameter that it requires.
-        var notRun = TargetsThatAre(ExecutionStatus.NotRun);
+        var notRun = build.ExecutionPlan.Where(target => target.Status == ExecutionStatus.NotRun).Select(target => target.Name).ToList();
         var hasFailed = display.Failure is not "" || display.Outcomes.Exists(outcome => outcome.Result == StageResult.Incomplete);
         var isRefusedByNuke = notRun is not [] && !hasFailed;
         var why = RedactedLog.Failures.GetValueOrDefault("")?.Message ?? "its log says why";
@@ -208,9 +208,6 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         if (outcome.Result == StageResult.Failed) display.AddFailure($"{outcome.Stage} failed: {outcome.Summary}");
         if (HasSession || build is QuorumBuild) RunSummary.WriteStage(display.Screen, outcome);
     }
-
-    private List<string> TargetsThatAre(ExecutionStatus status) =>
-        [.. build.ExecutionPlan.Where(target => target.Status == status).Select(target => target.Name)];
 
     // After "Deploy --cluster-name x", a plain "Status" or "LocalDown" applies to cluster x.
     private bool UsesExistingClusterName(IReadOnlyCollection<ExecutableTarget> plan) =>
