@@ -18,8 +18,7 @@ internal sealed class StageContext(QuorumSettings settings, IClock clock) : IDis
     private SessionTunnels? _tunnels;
 
     /// <summary>The run's settings. Values from the embedded AWS are added once the run has connected to it.</summary>
-    public QuorumSettings Settings { get; private set; } =
-        settings ?? throw new ArgumentNullException(nameof(settings));
+    public QuorumSettings Settings { get; private set; } = settings;
 
     public IClock Clock => field ??= new PollingClock(clock, () => Facts);
 

@@ -58,7 +58,6 @@ internal static class RollPolicies
 
     public static Policy For(QuorumSettings settings)
     {
-        ArgumentNullException.ThrowIfNull(settings);
         var policy = !settings.OnThisMachine ? Policy.Default : settings.LocalRuntime == "simulated" ? Simulated : Local;
         return policy with
         {

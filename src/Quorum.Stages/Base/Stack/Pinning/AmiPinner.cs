@@ -24,7 +24,6 @@ internal sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock
     /// </exception>
     public async Task<StageOutcome> RunAsync(QuorumSettings settings, CancellationToken cancellation, bool write = true)
     {
-        ArgumentNullException.ThrowIfNull(settings);
         var started = clock.Now;
         // Bad input is reported before AWS is asked.
         var architecture = AmiLock.ArchitectureOf(settings.Infra.AmiInstanceType)
