@@ -38,7 +38,6 @@ internal sealed record RotateSecretsCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var started = run.Context.Clock.Now;
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
         var (image, version) = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
         await cluster.Secrets.Material.RequireCertificatesAsync(run.Cancellation);
@@ -53,7 +52,7 @@ internal sealed record RotateSecretsCommand : Command
         var activeUsers = await RotationGoal.UsersInUseAsync(cluster, run.Cancellation);
         var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, activeUsers, run.Settings.ClientsRestarted);
         await run.Work.RecordGoalAsync($"{goal}");
-        if (goal.AreCertificatesRotated(state)) return await FinishAfterLastRollAsync(run, cluster, users) with { Started = started };
+        if (goal.AreCertificatesRotated(state)) return await FinishAfterLastRollAsync(run, cluster, users);
 
         var hasNewPasswords = goal.ArePasswordsRotated(state);
         var rotatedUsers = hasNewPasswords
@@ -74,7 +73,7 @@ internal sealed record RotateSecretsCommand : Command
         if (validUntil is not null) outcome = WithClientRestartAdvice(outcome, run);
 
         run.Results.Roll.Last = lastRoll;
-        return outcome.WithProblems(undone) with { Started = started };
+        return outcome.WithProblems(undone);
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)

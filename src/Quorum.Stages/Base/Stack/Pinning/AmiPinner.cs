@@ -45,23 +45,19 @@ internal sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock
                 ("architecture", architecture),
                 ("file", AmiLock.FileName),
             ];
-        return Outcome() with { Started = started, Duration = clock.Now - started };
 
-        StageOutcome Outcome()
-        {
-            var note = chosen == "" ? "" : $"; {InfraOptions.Parameter} sets \"amiId\": \"{chosen}\", which is used instead";
-            var changes = new List<string>();
-            if (before != ami) changes.Add($"{ami} instead of {before ?? "none"}");
-            if (bastionAmi is not null && pinned?.BastionAmi != bastionAmi) changes.Add($"{bastionAmi} for the bastion");
-            if (changes.Count == 0) return StageOutcome.Unchanged(Stage, $"the recommended AMI {ami} is already pinned{note}", facts);
-            var change = $"{string.Join(" and ", changes)} into {AmiLock.FileName}";
-            if (!write) return StageOutcome.Planned(Stage, $"would write {change}{note}", facts);
-            var pin = new PinnedAmi(settings.Region, architecture, ami, $"{started:yyyy-MM-dd}") { BastionAmi = bastionAmi };
-            AmiLock.Write(settings.Root, settings.Profile, pin);
-            // The embedded AWS's AMI means nothing to anybody else.
-            var next = settings.Cloud == CloudKind.Local ? "" : "; commit it";
-            return StageOutcome.Changed(Stage, $"wrote {change}{next}{note}", facts);
-        }
+        var note = chosen == "" ? "" : $"; {InfraOptions.Parameter} sets \"amiId\": \"{chosen}\", which is used instead";
+        var changes = new List<string>();
+        if (before != ami) changes.Add($"{ami} instead of {before ?? "none"}");
+        if (bastionAmi is not null && pinned?.BastionAmi != bastionAmi) changes.Add($"{bastionAmi} for the bastion");
+        if (changes.Count == 0) return StageOutcome.Unchanged(Stage, $"the recommended AMI {ami} is already pinned{note}", facts);
+        var change = $"{string.Join(" and ", changes)} into {AmiLock.FileName}";
+        if (!write) return StageOutcome.Planned(Stage, $"would write {change}{note}", facts);
+        var pin = new PinnedAmi(settings.Region, architecture, ami, $"{started:yyyy-MM-dd}") { BastionAmi = bastionAmi };
+        AmiLock.Write(settings.Root, settings.Profile, pin);
+        // The embedded AWS's AMI means nothing to anybody else.
+        var next = settings.Cloud == CloudKind.Local ? "" : "; commit it";
+        return StageOutcome.Changed(Stage, $"wrote {change}{next}{note}", facts);
     }
 
     private async Task<string> RecommendedAsync(string region, bool arm, CancellationToken cancellation)
