@@ -19,10 +19,9 @@ namespace Quorum.Operations.Restore;
 /// <summary>
 /// The state that the steps of one restore share: the connection, the snapshot repository, and the progress recorded in SSM.
 /// </summary>
-internal sealed class RestoreSession
+internal sealed class RestoreSession(
+    CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string uuid, IndexStore declared)
 {
-    private readonly RestoreRequest _request;
-
     private bool _mustCloseSource;
     private SnapshotCatalogue? _catalogue;
     private SecurityNote? _securityNote;
@@ -30,30 +29,18 @@ internal sealed class RestoreSession
     /// <summary>The records of all unfinished restores, as stored in SSM.</summary>
     private RestoreRecord? _storedRecords;
 
-    private RestoreSession(
-        CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string uuid, IndexStore declared)
-    {
-        Run = run;
-        Cluster = cluster;
-        Client = client;
-        ClusterUuid = uuid;
-        Declared = declared;
-        Watch = new(client, run.Context.Clock, run.Progress);
-        _request = request;
-    }
+    public CommandRun Run { get; } = run;
 
-    public CommandRun Run { get; }
+    public ProvisionedCluster Cluster { get; } = cluster;
 
-    public ProvisionedCluster Cluster { get; }
-
-    public string ClusterUuid { get; }
+    public string ClusterUuid { get; } = uuid;
 
     /// <summary>The superuser's client.</summary>
-    public ElasticsearchClient Client { get; }
+    public ElasticsearchClient Client { get; } = client;
 
-    public IndexStore Declared { get; }
+    public IndexStore Declared { get; } = declared;
 
-    public RestoreWatch Watch { get; }
+    public RestoreWatch Watch { get; } = new(client, run.Context.Clock, run.Progress);
 
     /// <summary>Repairs credentials after a restore of the security feature state. Null if that feature state is not restored.</summary>
     public RestoredLogins? Logins { get; private set; }
@@ -87,7 +74,7 @@ internal sealed class RestoreSession
     private CancellationToken Cancellation => Run.Cancellation;
 
     /// <summary>The key under which this restore's progress is saved. It identifies both the cluster and what is being restored.</summary>
-    private string RecordKey => $"{ClusterUuid} {_request.Key}";
+    private string RecordKey => $"{ClusterUuid} {request.Key}";
 
     public static async Task<RestoreSession> ConnectAsync(
         CommandRun run, ProvisionedCluster cluster, RestoreRequest request)
@@ -154,7 +141,7 @@ internal sealed class RestoreSession
 
         var all = await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
         if (all.Unreadable.Description is { } unreadable) Run.Progress.Warn(unreadable);
-        _catalogue = _request.FinishedBefore is { } time ? all.FinishedBefore(time) : all;
+        _catalogue = request.FinishedBefore is { } time ? all.FinishedBefore(time) : all;
         _catalogue.CreatedByDeploy = Declared.Indices.Values.Where(each => each.IsCreatedByQuorum).Select(each => each.Index).ToHashSet();
         return _catalogue;
     }
@@ -171,7 +158,7 @@ internal sealed class RestoreSession
     public async Task<RestoreRecord> BeginAsync(RestorePlans plans, RestoreRequest remainingRequest)
     {
         var plan = plans.First;
-        var isSubset = !remainingRequest.Indices.SequenceEqual(_request.Indices);
+        var isSubset = !remainingRequest.Indices.SequenceEqual(request.Indices);
         var undoSnapshot = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
         var record = new RestoreRecord(RecordKey, plan.Snapshot.Snapshot, await ReadKeptSettingsAsync(), undoSnapshot)
         {
@@ -181,7 +168,7 @@ internal sealed class RestoreSession
         if (Logins is not null) record = await AddSecurityAsync(record);
         if (plan.Features.Contains(RestoreRequest.GlobalState)) record = await AddGlobalStateAsync(record);
 
-        foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Supersedes).Where(_ => _request.IsWholeCluster))
+        foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Supersedes).Where(_ => request.IsWholeCluster))
             _storedRecords = _storedRecords?.Without(KeyOfFullRestore(abandoned));
 
         await SaveAsync(record);
@@ -250,9 +237,9 @@ internal sealed class RestoreSession
 
     private string KeyOfFullRestore(WorkRecord work)
     {
-        var request = RestoreRequest.Read(work.ValueOf("--restore-snapshot"), from: work.ValueOf("--restore-from"));
-        if (work.ValueOf("--restore-before") is { } time) request = request with { FinishedBefore = TimeParser.Parse(time) };
-        return $"{ClusterUuid} {request.Key}";
+        var restore = RestoreRequest.Read(work.ValueOf("--restore-snapshot"), from: work.ValueOf("--restore-from"));
+        if (work.ValueOf("--restore-before") is { } time) restore = restore with { FinishedBefore = TimeParser.Parse(time) };
+        return $"{ClusterUuid} {restore.Key}";
     }
 
     public async Task AwaitReplicasAsync(RestorePlans plans)
@@ -280,7 +267,7 @@ internal sealed class RestoreSession
             RestoreRecord.IsAllocationSetting(setting)
             || IsBlock(setting)
             || setting == LifecycleHold.FormerModeSetting
-            || (!_request.IsWholeCluster && setting.StartsWith(RestoredRetentions.ClusterRetentionPrefix, StringComparison.Ordinal));
+            || (!request.IsWholeCluster && setting.StartsWith(RestoredRetentions.ClusterRetentionPrefix, StringComparison.Ordinal));
     }
 
     public static bool IsBlock(string setting) => setting.StartsWith("cluster.blocks.", StringComparison.Ordinal);

@@ -4,29 +4,11 @@ using System.Net.Sockets;
 namespace Quorum.Base.Clients.Access;
 
 /// <summary>A port on 127.0.0.1 that stays open even when the tunnels behind it are reopened. TLS passes through unchanged.</summary>
-internal sealed class ForwardedPort : IDisposable
+/// <param name="report">Called with the reason when a connection fails, because the client only sees the connection close.</param>
+/// <exception cref="Foundation.StageException">The port is taken.</exception>
+internal sealed class ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> report) : IDisposable
 {
-    private readonly TcpListener _listener;
-    private readonly Func<CancellationToken, ValueTask<Stream>> _connect;
-    private readonly Action<string> _reportFailure;
-
-    /// <param name="report">Called with the reason when a connection fails, because the client only sees the connection close.</param>
-    /// <exception cref="Foundation.StageException">The port is taken.</exception>
-    public ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> report)
-    {
-        _listener = new(IPAddress.Loopback, port);
-        _connect = connect;
-        _reportFailure = report;
-
-        try
-        {
-            _listener.Start();
-        }
-        catch (SocketException e)
-        {
-            throw LocalProxy.Taken(port, e);
-        }
-    }
+    private readonly TcpListener _listener = Listen(port);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -46,6 +28,20 @@ internal sealed class ForwardedPort : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
+    private static TcpListener Listen(int port)
+    {
+        var listener = new TcpListener(IPAddress.Loopback, port);
+        try
+        {
+            listener.Start();
+            return listener;
+        }
+        catch (SocketException e)
+        {
+            throw LocalProxy.Taken(port, e);
+        }
+    }
+
     private async Task ForwardAsync(TcpClient accepted, CancellationToken cancellation)
     {
         using var client = accepted;
@@ -53,7 +49,7 @@ internal sealed class ForwardedPort : IDisposable
         {
             client.NoDelay = true;
             var clientStream = client.GetStream();
-            await using var serverStream = await _connect(cancellation);
+            await using var serverStream = await connect(cancellation);
 
             var sending = clientStream.CopyToAsync(serverStream, cancellation);
             var receiving = serverStream.CopyToAsync(clientStream, cancellation);
@@ -63,7 +59,7 @@ internal sealed class ForwardedPort : IDisposable
         catch (Exception e) when (e is IOException or HttpRequestException)
         {
             // Socket errors are not reported, because connections are often closed with a TCP reset.
-            if (e.InnerException is not SocketException) _reportFailure($"A connection failed: {e.Message}");
+            if (e.InnerException is not SocketException) report($"A connection failed: {e.Message}");
         }
     }
 }

@@ -4,20 +4,14 @@ using Quorum.Base.Input.Settings;
 namespace Quorum.Base.Input.Values;
 
 /// <summary>The dynamic cluster settings of an Elasticsearch version, and the values that they accept.</summary>
-internal sealed class ChangeableSettings
+internal sealed class ChangeableSettings(NameList list)
 {
     private static readonly ChangeableSettings[] Lists =
         [.. NameList.All("changeable").Select(list => new ChangeableSettings(list))];
 
-    private readonly SettingFormat[] _formats;
+    private readonly SettingFormat[] _formats = [.. list.Lines.Select(line => new SettingFormat(line.Split(' ')))];
 
-    private ChangeableSettings(NameList list)
-    {
-        List = list;
-        _formats = [.. list.Lines.Select(line => new SettingFormat(line.Split(' ')))];
-    }
-
-    public NameList List { get; }
+    public NameList List { get; } = list;
 
     public static Version NewestVersion => Lists.Max(each => each.List.Version)!;
 

@@ -10,7 +10,7 @@ namespace Quorum.Base.Running.Display;
 /// Shows a stage's progress. A terminal gets one line that is updated in place and removed when the stage finishes. A CI log gets a line at
 /// intervals, to show that the job is alive. In verbose mode, each state change of an item gets its own line.
 /// </summary>
-internal sealed class LiveProgress : IProgress<StageProgress>
+internal sealed class LiveProgress(IAnsiConsole console, IClock clock, bool everything) : IProgress<StageProgress>
 {
     /// <summary>
     /// The minimum time between progress lines in a log. Verbose mode repeats an unchanged status at most once per <c>ItemLineInterval</c>.
@@ -31,18 +31,13 @@ internal sealed class LiveProgress : IProgress<StageProgress>
     private static readonly TimeSpan WaitShownAfter = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<Wait, DateTimeOffset> _waits = [];
-    private readonly IAnsiConsole _console;
-    private readonly IClock _clock;
-    private readonly bool _isVerbose;
+    private readonly bool _isVerbose = everything;
     private readonly Dictionary<string, (string State, DateTimeOffset StartedAt, DateTimeOffset PrintedAt)> _items =
         new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
     private LiveDisplayContext? _live;
     private StageProgress? _latest;
-    private DateTimeOffset _lastPrinted, _lastReportedAt;
-
-    internal LiveProgress(IAnsiConsole console, IClock clock, bool everything) =>
-        (_console, _clock, _isVerbose, _lastPrinted, _lastReportedAt) = (console, clock, everything, clock.Now, clock.Now);
+    private DateTimeOffset _lastPrinted = clock.Now, _lastReportedAt = clock.Now;
 
     /// <summary>Whether the progress line is redrawn in place. False if the running command draws its own display.</summary>
     internal bool DrawsInPlace { get; init; } = true;
@@ -52,20 +47,20 @@ internal sealed class LiveProgress : IProgress<StageProgress>
     {
         Wait.Active.Value = _waits;
         await using var timer = new Timer(_ => Tick(name), null, RedrawInterval, RedrawInterval);
-        return _isVerbose || !DrawsInPlace || !Terminal.DrawsInPlace(_console)
+        return _isVerbose || !DrawsInPlace || !Terminal.DrawsInPlace(console)
             ? await work(this)
-            : await _console.Live(new Text("")).AutoClear(true).StartAsync(live => RunWithLiveDisplayAsync(live, work));
+            : await console.Live(new Text("")).AutoClear(true).StartAsync(live => RunWithLiveDisplayAsync(live, work));
     }
 
     public void Report(StageProgress value)
     {
-        if (value.IsForLogs && !_isVerbose && _console.IsTerminal()) return;
+        if (value.IsForLogs && !_isVerbose && console.IsTerminal()) return;
 
         // Redact before the layout, which may truncate a secret so that it no longer matches.
         if (value.Detail is { } detail) value = value with { Detail = Redaction.Shared.Apply(detail) };
         lock (_lock)
         {
-            var now = _clock.Now;
+            var now = clock.Now;
             if (value.IsNotice)
             {
                 Clear();
@@ -91,7 +86,7 @@ internal sealed class LiveProgress : IProgress<StageProgress>
         lock (_lock)
         {
             _latest = null;
-            if (_live is not null) _console.Profile.Out.Writer.Write("\r\e[2K");
+            if (_live is not null) console.Profile.Out.Writer.Write("\r\e[2K");
         }
     }
 
@@ -100,11 +95,11 @@ internal sealed class LiveProgress : IProgress<StageProgress>
     {
         lock (_lock)
         {
-            var now = _clock.Now;
+            var now = clock.Now;
             Draw(now);
             if (name is null || _live is not null || now - _lastPrinted < LongestSilence) return;
             // On a terminal, a command that has reported no progress may be drawing its own display, which must not be overwritten.
-            var hasOwnDisplay = _latest is null && Terminal.DrawsInPlace(_console);
+            var hasOwnDisplay = _latest is null && Terminal.DrawsInPlace(console);
             var activity = WaitingProgress(now) ?? (hasOwnDisplay ? null : StillWorkingProgress(name, now));
             if (activity is not null) Print(activity, now);
         }
@@ -137,7 +132,7 @@ internal sealed class LiveProgress : IProgress<StageProgress>
     {
         _lastPrinted = now;
         var details = string.Join(", ", new[] { SingleLine(value.Detail), value.Left ?? "" }.Where(part => part.Length > 0));
-        _console.Say($"{Durations.Clock(now)} {value.Item}: {StateText(value)}{(details.Length > 0 ? $" ({details})" : "")}");
+        console.Say($"{Durations.Clock(now)} {value.Item}: {StateText(value)}{(details.Length > 0 ? $" ({details})" : "")}");
     }
 
     private async Task<T> RunWithLiveDisplayAsync<T>(LiveDisplayContext live, Func<LiveProgress, Task<T>> work)
@@ -155,9 +150,9 @@ internal sealed class LiveProgress : IProgress<StageProgress>
 
     private void Draw(DateTimeOffset now)
     {
-        if (_live is null || (WaitingProgress(now) ?? _latest) is not { } value || !Terminal.DrawsInPlace(_console)) return;
+        if (_live is null || (WaitingProgress(now) ?? _latest) is not { } value || !Terminal.DrawsInPlace(console)) return;
         var elapsed = now - (_latest is null ? _lastReportedAt : _items[_latest.Item].StartedAt);
-        var line = Row(value, elapsed, _console.Profile.Width, _console.Profile.Capabilities.Unicode);
+        var line = Row(value, elapsed, console.Profile.Width, console.Profile.Capabilities.Unicode);
         _live.UpdateTarget(new Text(line, new Style(Color.Aqua)));
     }
 

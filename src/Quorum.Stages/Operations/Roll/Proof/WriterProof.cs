@@ -41,18 +41,14 @@ internal sealed record ProofOptions
 /// acknowledged: Elasticsearch answered 201. failed: every try was refused or never sent. unknown: some try had no answer or a 5xx, or the
 /// document exists without an acknowledgement. Then it may exist or not, but all copies must agree.
 /// </remarks>
-internal sealed partial class WriterProof : IAsyncDisposable
+internal sealed partial class WriterProof(
+    ElasticsearchClient client, ElasticsearchClient? endpoint, ProofOptions options, IClock clock, ProofSteps? steps,
+    CancellationToken stopClients) : IAsyncDisposable
 {
     public const string IndexPrefix = "quorum-proof-";
 
-    private readonly ElasticsearchClient _client;
-    private readonly ElasticsearchClient? _endpoint;
-    private readonly ProofOptions _options;
-    private readonly IClock _clock;
     private readonly string _run = Guid.NewGuid().ToString("N")[..8];
-    private readonly ProofSteps? _steps;
-    private readonly CancellationTokenSource _stop;
-    private readonly List<string> _indices;
+    private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(stopClients);
     private readonly List<ProofWriter> _writers = [];
     private readonly List<ProofReader> _readers = [];
     private ProofWatcher? _watcher;
@@ -62,14 +58,7 @@ internal sealed partial class WriterProof : IAsyncDisposable
     private bool _keep;
     private bool _disposed;
 
-    private WriterProof(
-        ElasticsearchClient client, ElasticsearchClient? endpoint, ProofOptions options, IClock clock, ProofSteps? steps,
-        CancellationToken cancellation)
-    {
-        (_client, _endpoint, _options, _clock, _steps) = (client, endpoint, options, clock, steps);
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        _indices = [.. Enumerable.Range(1, options.Indices).Select(i => $"{IndexPrefix}{_run}-{i}")];
-    }
+    private List<string> Indices => field ??= [.. Enumerable.Range(1, options.Indices).Select(i => $"{IndexPrefix}{_run}-{i}")];
 
     /// <summary>Creates the proof's indices, waits until they are green, and starts the clients.</summary>
     /// <param name="cancellation">Ends the clients too.</param>
@@ -113,7 +102,7 @@ internal sealed partial class WriterProof : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _running;
-        var end = (_onBastion ?? _clock).Now;
+        var end = (_onBastion ?? clock).Now;
         var entries = _writers.SelectMany(writer => writer.Entries).CountBy(entry => entry.Result).ToDictionary();
         return new(
             _started,
@@ -126,12 +115,12 @@ internal sealed partial class WriterProof : IAsyncDisposable
             WorstWrite = Worst(_writers, end),
             WorstRead = Worst(_readers, end),
             Health = _watcher?.Health(end) ?? [],
-            Gaps = [.. _writers.Concat<ProofClient>(_readers).SelectMany(client => client.Gaps(end)).OrderBy(gap => gap.From)],
+            Gaps = [.. _writers.Concat<ProofClient>(_readers).SelectMany(each => each.Gaps(end)).OrderBy(gap => gap.From)],
             RedMoments = [.. (_watcher?.RedMoments ?? []).Select(red => new ProofMoment(red.Client, red.At, default, StepAt(red.At)))],
             MostZonesDown = _watcher?.MostZonesDown ?? 0,
             Views = _watcher?.Views ?? 0,
             UnwatchedSeconds = Math.Round(_watcher?.Unwatched(end).TotalSeconds ?? 0),
-            AtEndpoint = _endpoint is null || _writers.Count == 0 ? null : _writers[^1].Tried.And(_readers[^1].Tried),
+            AtEndpoint = endpoint is null || _writers.Count == 0 ? null : _writers[^1].Tried.And(_readers[^1].Tried),
         };
     }
 
@@ -145,15 +134,15 @@ internal sealed partial class WriterProof : IAsyncDisposable
         _keep = true;
         try
         {
-            foreach (var index in _indices)
+            foreach (var index in Indices)
             {
-                if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation))
+                if (!await EveryCopy.GreenAsync(client, index, options.GreenWithin, clock, cancellation))
                     throw new StageException(
-                        $"The test index {index} was not green within {_options.GreenWithin.TotalSeconds:0} s, "
+                        $"The test index {index} was not green within {options.GreenWithin.TotalSeconds:0} s, "
                             + "so Quorum cannot check its shard copies for lost writes.",
                         "the index is kept; to see the cause, request GET /_cluster/allocation/explain");
                 var entries = _writers.SelectMany(writer => writer.Entries).Where(entry => entry.Index == index).ToList();
-                var read = await EveryCopy.ReadAsync(_client, index, [.. entries.Select(entry => entry.Id)], cancellation);
+                var read = await EveryCopy.ReadAsync(client, index, [.. entries.Select(entry => entry.Id)], cancellation);
                 copies += read.Count;
                 Compare(entries, read, lost, disagreements);
             }
@@ -162,7 +151,7 @@ internal sealed partial class WriterProof : IAsyncDisposable
         {
             throw new StageException(
                 $"Quorum cannot check for lost writes, because its test documents could not be read back: {e.Message}",
-                $"the test indices {string.Join(", ", _indices)} are kept for inspection; delete them when you no longer need them",
+                $"the test indices {string.Join(", ", Indices)} are kept for inspection; delete them when you no longer need them",
                 e);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -205,36 +194,36 @@ internal sealed partial class WriterProof : IAsyncDisposable
 
     private async Task StartAsync(CancellationToken cancellation)
     {
-        await RemoveAbandonedAsync(_client, cancellation);
-        var nodes = await _client.NodesAsync(cancellation);
-        await Task.WhenAll(_indices.Select(index => TestIndex.CreateAsync(_client, index, nodes, cancellation)));
-        foreach (var index in _indices)
+        await RemoveAbandonedAsync(client, cancellation);
+        var nodes = await client.NodesAsync(cancellation);
+        await Task.WhenAll(Indices.Select(index => TestIndex.CreateAsync(client, index, nodes, cancellation)));
+        foreach (var index in Indices)
         {
-            if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation, _options.MayBeginYellow))
+            if (!await EveryCopy.GreenAsync(client, index, options.GreenWithin, clock, cancellation, options.MayBeginYellow))
                 throw new StageException(
                     $"Quorum cannot check for lost writes, because its test index {index} "
-                        + $"was not green within {_options.GreenWithin.TotalSeconds:0} s.",
+                        + $"was not green within {options.GreenWithin.TotalSeconds:0} s.",
                     "to see the cause, request GET /_cluster/allocation/explain");
         }
-        var zones = nodes.ExceptBy(_options.Leaving, node => node.Name)
+        var zones = nodes.ExceptBy(options.Leaving, node => node.Name)
             .ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
 
-        if (_client.UsesRunCommand)
+        if (client.UsesRunCommand)
         {
-            _onBastion = new(_client, _endpoint?.Nodes[0], _run, _indices, _options, _clock);
+            _onBastion = new(client, endpoint?.Nodes[0], _run, Indices, options, clock);
             await _onBastion.StartAsync();
         }
 
         // The clients are made here, because each counts its gaps from then on.
-        var clock = _onBastion ?? _clock;
-        _started = clock.Now;
-        _watcher = new(_client, zones, _options.HealthPause, clock);
-        for (var i = 0; i < _options.Writers; i++) _writers.Add(new(i + 1, NodesFrom(i), _indices, _options, clock));
-        for (var i = 0; i < _options.Readers; i++) _readers.Add(new(i + 1, NodesFrom(i + _options.Writers), _writers, _options, clock));
-        if (_endpoint is not null)
+        var clientClock = _onBastion ?? clock;
+        _started = clientClock.Now;
+        _watcher = new(client, zones, options.HealthPause, clientClock);
+        for (var i = 0; i < options.Writers; i++) _writers.Add(new(i + 1, NodesFrom(i), Indices, options, clientClock));
+        for (var i = 0; i < options.Readers; i++) _readers.Add(new(i + 1, NodesFrom(i + options.Writers), _writers, options, clientClock));
+        if (endpoint is not null)
         {
-            _writers.Add(new(_writers.Count + 1, [_endpoint], _indices, _options, clock));
-            _readers.Add(new(_readers.Count + 1, [_endpoint], _writers, _options, clock));
+            _writers.Add(new(_writers.Count + 1, [endpoint], Indices, options, clientClock));
+            _readers.Add(new(_readers.Count + 1, [endpoint], _writers, options, clientClock));
         }
         List<ProofClient> clients = [.. _writers, .. _readers];
         if (_onBastion is not null)
@@ -243,7 +232,7 @@ internal sealed partial class WriterProof : IAsyncDisposable
             return;
         }
 
-        var loops = clients.Select(client => (Func<CancellationToken, Task>)client.RunAsync).Append(_watcher.RunAsync);
+        var loops = clients.Select(each => (Func<CancellationToken, Task>)each.RunAsync).Append(_watcher.RunAsync);
         Task[] running = [.. loops.Select(run => Task.Run(() => run(_stop.Token)))];
         _running = Task.WhenAll(running);
 
@@ -256,15 +245,15 @@ internal sealed partial class WriterProof : IAsyncDisposable
     private static partial Regex RunOf();
 
     private IReadOnlyList<ElasticsearchClient> NodesFrom(int first) =>
-        [.. _client.Nodes.Select((_, i) => _client.Only(_client.Nodes[(first + i) % _client.Nodes.Count]))];
+        [.. client.Nodes.Select((_, i) => client.Only(client.Nodes[(first + i) % client.Nodes.Count]))];
 
     private async Task RemoveAsync()
     {
-        foreach (var index in _indices)
+        foreach (var index in Indices)
         {
             try
             {
-                await (_keep ? _client.BlockWritesAsync(index, default) : _client.DeleteIndexAsync(index, default));
+                await (_keep ? client.BlockWritesAsync(index, default) : client.DeleteIndexAsync(index, default));
             }
             catch (ElasticsearchException)
             {
@@ -274,9 +263,9 @@ internal sealed partial class WriterProof : IAsyncDisposable
     }
 
     private ProofMoment? Worst(IEnumerable<ProofClient> clients, DateTimeOffset end) =>
-        clients.Select(client => client.Longest(end)).MaxBy(gap => gap.Length) is { } gap
+        clients.Select(each => each.Longest(end)).MaxBy(gap => gap.Length) is { } gap
             ? new ProofMoment(gap.Client, gap.From, gap.Length, StepAt(gap.From)) { Tries = gap.Tries }
             : null;
 
-    private string StepAt(DateTimeOffset time) => _steps?.At(time) ?? "";
+    private string StepAt(DateTimeOffset time) => steps?.At(time) ?? "";
 }
