@@ -90,15 +90,12 @@ internal sealed class ProofWriter(
     private static readonly TimeSpan WriteBudget = TimeSpan.FromSeconds(60);
 
     private readonly TaskCompletionSource _warm = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile int _acknowledged;
 
     /// <summary>Completes when the writer has written to each index, or a try has failed.</summary>
     internal Task Warm => _warm.Task;
 
     /// <summary>Complete once the writer has ended.</summary>
     internal List<ProofEntry> Entries { get; } = [];
-
-    internal int Acknowledged => _acknowledged;
 
     /// <summary>The latest acknowledged document; null before the first.</summary>
     internal ProofEntry? Latest { get; private set; }
@@ -142,7 +139,6 @@ internal sealed class ProofWriter(
     {
         Entries.Add(entry);
         if (entry.Result != ProofAnswer.Acknowledged) return;
-        _acknowledged++;
         Latest = entry;
         Good();
     }
@@ -182,17 +178,10 @@ internal sealed class ProofReader(
     int number, IReadOnlyList<ElasticsearchClient> nodes, IReadOnlyList<ProofWriter> writers, ProofOptions options, IClock clock)
     : ProofClient($"reader {number}", nodes, options.Outages, clock)
 {
-    internal int Reads { get; private set; }
-
     internal override void Replay(int document, ElasticsearchException? failure)
     {
-        if (failure is not null)
-        {
-            Bad(failure);
-            return;
-        }
-        Reads++;
-        Good();
+        if (failure is null) Good();
+        else Bad(failure);
     }
 
     internal override async Task RunAsync(CancellationToken stop)
@@ -205,7 +194,6 @@ internal sealed class ProofReader(
                 {
                     // Missing documents are counted at the end, from every copy: right after a fail-over, an outdated copy may answer.
                     await Node.GetDocumentAsync(latest.Index, latest.Id, stop);
-                    Reads++;
                     Good();
                 }
             }

@@ -95,7 +95,7 @@ internal sealed partial class WriterProof(
     }
 
     /// <summary>Acknowledged writes so far. Those of clients on the bastion are counted some seconds late.</summary>
-    public int Acknowledged => _writers.Sum(writer => writer.Acknowledged);
+    public int Acknowledged => _writers.Sum(writer => writer.Tried.Answered);
 
     /// <summary>Stops the clients and tells what they saw. Nothing is read back, so nothing is proved.</summary>
     public async Task<ProofResult> StopAsync()
@@ -110,7 +110,7 @@ internal sealed partial class WriterProof(
             entries.GetValueOrDefault(ProofAnswer.Acknowledged),
             entries.GetValueOrDefault(ProofAnswer.Failed),
             entries.GetValueOrDefault(ProofAnswer.Unknown),
-            _readers.Sum(reader => reader.Reads))
+            _readers.Sum(reader => reader.Tried.Answered))
         {
             WorstWrite = Worst(_writers, end),
             WorstRead = Worst(_readers, end),
