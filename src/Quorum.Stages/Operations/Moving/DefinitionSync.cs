@@ -47,8 +47,7 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
 
     private async Task<Obstacle?> PutMappingsAsync(DefinitionDiff diff)
     {
-        var path = $"/{Uri.EscapeDataString(diff.Copy.Name)}/_mapping";
-        if (await RefusalOfAsync(client.PutOrDeleteDefinitionAsync(path, diff.MappingsUpdate(), cancellation)) is not { } refusal)
+        if (await RefusalOfAsync(client.PutMappingsAsync(diff.Copy.Name, diff.MappingsUpdate(), cancellation)) is not { } refusal)
             return null;
 
         return new(

@@ -1,7 +1,6 @@
 using Quorum.Base.Clients.Registry;
 using Quorum.Base.Cluster;
 using Quorum.Base.Cluster.Security;
-using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Running;
 using Quorum.Features.Certificates;
 using Quorum.Features.Images;
@@ -169,9 +168,7 @@ internal sealed record RotateSecretsCommand : Command
 
             var goal = await cluster.Site.GoalAsync(image, version, register: true, cancellation);
             goal = await new RunningRevisions(cluster).KeepRollbackAsync(goal, cancellation);
-            var policy = RollPolicies.For(run.Settings);
-            var roll = new ProvedRoll(run.Context, cluster);
-            (var outcome, lastRoll) = await roll.RunAsync(Advice.RollService.Target, goal, policy, run.Progress, cancellation);
+            (var outcome, lastRoll) = await ProvedRoll.RunStepAsync(run, cluster, Advice.RollService.Target, goal);
             undone.AddRange(outcome.Undone);
 
             // Kibana must trust the new CA before the second roll installs the new certificates. It stops trusting the old CA after the

@@ -111,13 +111,9 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         return index["index.number_of_shards"] == $"{shards}" ? detailed[0] : null;
     }
 
-    private static bool IsRequested(string snapshot, string? snapshotName)
-    {
-        if (snapshot.StartsWith(UnfinishedRepair.CopyPrefix, StringComparison.Ordinal)) return false;
-        if (snapshotName is null) return true;
-
-        return RestoreSelection.Matches(snapshotName, snapshot) || RestoreSelection.Matches($"{snapshotName.TrimEnd('-')}-*", snapshot);
-    }
+    private static bool IsRequested(string snapshot, string? snapshotName) =>
+        !snapshot.StartsWith(UnfinishedRepair.CopyPrefix, StringComparison.Ordinal)
+        && RestoreSelection.MatchesRequest(snapshot, snapshotName);
 
     private async Task<SkippedIndex?> FindObstacleAsync(
         DamagedIndex index, IndexSettings settings, CancellationToken cancellation)
