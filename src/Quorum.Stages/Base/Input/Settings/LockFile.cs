@@ -58,8 +58,7 @@ internal static class LockFile
         var file = Path.Combine(root, name);
         try
         {
-            File.WriteAllText($"{file}.new", text);
-            File.Move($"{file}.new", file, overwrite: true);
+            TextFile.WriteWhole(file, text);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -68,6 +68,13 @@ internal sealed record TextFile(string Path, string Text)
         if (new FileInfo(path) is { Exists: true, Length: > MaxWholeMiB << 20 }) throw TooLarge(path);
     }
 
+    /// <summary>Writes under another name and then renames, so that a killed run never leaves half a file.</summary>
+    public static void WriteWhole(string path, string text)
+    {
+        File.WriteAllText($"{path}.new", text);
+        File.Move($"{path}.new", path, overwrite: true);
+    }
+
     /// <summary>Replaces the no-break spaces that come along when text is copied from a web page or a document.</summary>
     public static string WithPlainSpaces(string text) => text.Replace('\u00A0', ' ').Replace('\u2007', ' ').Replace('\u202F', ' ');
 

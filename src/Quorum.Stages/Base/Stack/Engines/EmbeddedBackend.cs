@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorum.Base.Input.Settings;
+using Quorum.Base.Input.Text;
 using Quorum.Base.Running;
 using Quorum.Base.Stack.Graph;
 using Quorum.Foundation;
@@ -52,8 +53,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
             return;
         }
 
-        File.WriteAllText($"{_journalPath}.new", string.Concat(pending.Select(operation => FormatEntry(new(operation, null)))));
-        File.Move($"{_journalPath}.new", _journalPath, overwrite: true);
+        TextFile.WriteWhole(_journalPath, string.Concat(pending.Select(operation => FormatEntry(new(operation, null)))));
     }
 
     /// <summary>Holds the lock while the command runs. As with Pulumi, a killed run leaves the lock behind.</summary>

@@ -62,16 +62,8 @@ internal sealed record AppliedGraph(string Json, string? ProgramHash)
     public static void Save(QuorumSettings settings, AppliedGraph graph)
     {
         Directory.CreateDirectory(settings.LocalFolder);
-        Write(FileName, graph.Json);
-        Write(IdentityFileName, $"{graph.ProgramHash}\n{DigestOf(graph.Json)}\n");
-
-        // Written under another name and then renamed, so that a killed run never leaves half a file.
-        void Write(string name, string text)
-        {
-            var file = Path.Combine(settings.LocalFolder, name);
-            File.WriteAllText(file + ".new", text);
-            File.Move(file + ".new", file, overwrite: true);
-        }
+        TextFile.WriteWhole(Path.Combine(settings.LocalFolder, FileName), graph.Json);
+        TextFile.WriteWhole(Path.Combine(settings.LocalFolder, IdentityFileName), $"{graph.ProgramHash}\n{DigestOf(graph.Json)}\n");
     }
 
     private static string DigestOf(string json) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)));
