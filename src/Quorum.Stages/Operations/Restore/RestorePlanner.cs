@@ -1,4 +1,3 @@
-using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Features.Declarations.Indices;
@@ -149,9 +148,7 @@ internal sealed class RestorePlanner(RestoreSession session)
             await ReadinessPort.RequireSafeGlobalRestoreAsync(session.Run.Context.EcsCluster, session.Cluster.Infra, Cancellation);
         if (session.Logins is null) return;
 
-        var name = session.Cluster.Secrets.Names.ElasticPassword;
-        var password = await session.Run.Context.Aws.Ssm.FindAsync(name, Cancellation);
-        var isOlderThanSnapshot = password?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
+        var isOlderThanSnapshot = await session.IsOlderThanSnapshotAsync(session.Cluster.Secrets.Names.ElasticPassword, plan);
         var keepsPassword = session.IsFromOwnRepository && isOlderThanSnapshot;
         if (!keepsPassword) await session.Logins.RequireFallbackLoginAsync(Cancellation);
     }

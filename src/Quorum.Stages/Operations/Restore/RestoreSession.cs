@@ -1,3 +1,4 @@
+using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Changes;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster;
@@ -246,6 +247,13 @@ internal sealed class RestoreSession(
     {
         var restored = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As);
         await Watch.ReplicasAsync(restored, Warn, Cancellation);
+    }
+
+    /// <summary>Returns true if the SSM parameter exists and was last changed before the plan's snapshot began.</summary>
+    public async Task<bool> IsOlderThanSnapshotAsync(string parameterName, RestorePlan plan)
+    {
+        var parameter = await Run.Context.Aws.Ssm.FindAsync(parameterName, Cancellation);
+        return parameter?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
     }
 
     public async Task ClearRecordAsync()

@@ -1,4 +1,3 @@
-using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Features.Declarations;
 using Quorum.Features.Logins;
@@ -37,7 +36,8 @@ internal sealed class RestoredAccess(RestoreSession session, RestorePlan plan, R
             if (account is not ({ OwnsPassword: true } or { IsReader: true, Declared: false })) return PasswordSource.Ssm;
 
             var id = RestoredUsers.DocumentOf(user);
-            var wasReissued = !restored.ContainsKey(id) || !await IsPasswordOlderThanSnapshotAsync(user);
+            var parameter = session.Cluster.Secrets.Names.UserPassword(user.Username);
+            var wasReissued = !restored.ContainsKey(id) || !await session.IsOlderThanSnapshotAsync(parameter, plan);
             if (record.HasLostSecurityIndex) return wasReissued ? PasswordSource.Ssm : PasswordSource.Snapshot;
             if (wasReissued) return account.OwnsPassword ? PasswordSource.New : PasswordSource.Ssm;
             return reverted.Contains(id) ? PasswordSource.New : PasswordSource.Unchanged;
@@ -59,12 +59,5 @@ internal sealed class RestoredAccess(RestoreSession session, RestorePlan plan, R
             .Where(name => !before.Roles.ContainsKey(name) && !new Id(Kind.Role, name).IsQuorums);
         if (Words.List(names.Order(StringComparer.Ordinal)) is not "" and var list)
             session.Warn($"these roles and role mappings are as in the snapshot again, so repeat any later change to them: {list}");
-    }
-
-    private async Task<bool> IsPasswordOlderThanSnapshotAsync(NativeUser user)
-    {
-        var name = session.Cluster.Secrets.Names.UserPassword(user.Username);
-        var parameter = await session.Run.Context.Aws.Ssm.FindAsync(name, Cancellation);
-        return parameter?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
     }
 }
