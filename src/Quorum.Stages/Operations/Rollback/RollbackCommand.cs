@@ -32,7 +32,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         if (!run.Output.IsAtATerminal || IsConfirmed(run)) return;
 
         var deployed = await run.Context.Deployed.ReadAsync(run.Cancellation);
-        var unfinished = await RollbackRun.FindUnfinishedDeploymentAsync(run.Context, run.Cancellation);
+        var unfinished = await run.Context.UnfinishedWorkStore.FindDeploymentAsync(run.Cancellation);
         if (deployed.LastChange is not { } change || (change.Later is [] && unfinished is null)) return;
 
         var rollback = await ReadAsync(run, await run.ClusterAsync());

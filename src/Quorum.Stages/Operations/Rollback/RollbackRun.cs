@@ -73,7 +73,7 @@ internal sealed class RollbackRun(
         var revisions = new RevisionStore(cluster);
         var services = (await site.Ecs.ReadAsync(site.PresentGoal, cancellation)).Slots;
         var previous = history.ManifestOf(change.Before ?? deployed.Nodes);
-        var unfinished = await FindUnfinishedDeploymentAsync(context, cancellation);
+        var unfinished = await context.UnfinishedWorkStore.FindDeploymentAsync(cancellation);
         return new RollbackRun(cluster, new(deployed, history), unlisted, new()
         {
             Infra = cluster.Infra,
@@ -90,13 +90,6 @@ internal sealed class RollbackRun(
             AllowsDowngrade = context.Settings.AllowVersions.Contains(KnownVersions.Downgrade),
         }, unfinished);
     });
-
-    /// <returns>Null if no deployment is unfinished, or if that cannot be read.</returns>
-    public static async Task<WorkRecord?> FindUnfinishedDeploymentAsync(StageContext context, CancellationToken cancellation)
-    {
-        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnfinishedWorkStore.ReadAsync(cancellation));
-        return unfinishedWork?.FirstOrDefault(work => Advice.To(work.Command).Deploys);
-    }
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
     public List<string> RemainingSlots() => [.. plan.Targets().Except(plan.CurrentRevisions).Select(slot => slot.Key)];

@@ -90,7 +90,7 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     {
         await Context.UnfinishedWorkStore.WriteAsync([new("RestoreData", "ada", Lab.Clock.Now), new("Deploy", "bob", Lab.Clock.Now)]);
 
-        Assert.Equal("Deploy", (await RollbackRun.FindUnfinishedDeploymentAsync(Context, Lab.Cancellation))?.Command);
+        Assert.Equal("Deploy", (await Context.UnfinishedWorkStore.FindDeploymentAsync(Lab.Cancellation))?.Command);
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Git;
 using Quorum.Base.Running;
 using Quorum.Base.Running.Unfinished;
@@ -29,16 +28,16 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (record.Deployed is { Stack.Commit: null, Rejected: null }) return null;
 
         // A read failure is ignored here, because the command will hit the same failure and report it.
-        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnfinishedWorkStore.ReadAsync(cancellation));
-        return Of(record, unfinishedWork ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
+        var unfinishedWork = await context.UnfinishedWorkStore.FindDeploymentAsync(cancellation);
+        return Of(record, unfinishedWork, context.Settings.Root, MainBranch.Of(context.Settings));
     }
 
-    private static DeployedStatus? Of(DeploymentRecord record, IReadOnlyList<WorkRecord> unfinishedWork, string root, MainBranch main)
+    private static DeployedStatus? Of(DeploymentRecord record, WorkRecord? unfinishedWork, string root, MainBranch main)
     {
         var deployed = record.Deployed;
 
         // Parsing validates the commit id, so that text from a damaged record never appears in a suggested command.
-        var unfinished = DeployedCommit.Parse(unfinishedWork.FirstOrDefault(IsDeployment)?.Commit);
+        var unfinished = DeployedCommit.Parse(unfinishedWork?.Commit);
         var stackCommit = deployed.Stack?.Commit;
         var rollback = deployed.ActiveRollbackMessage;
         if ((unfinished ?? deployed.Nodes?.Commit ?? stackCommit) is not { } nodesCommit)
@@ -91,8 +90,6 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (changes is [_, ..])
             yield return $"changed since {nodesCommit.Commit}: {Words.List(changes.Select(change => $"{change}"), MaxChangesNamed)}";
     }
-
-    private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;
 
     private static IEnumerable<string> DescribeCommitDistances(Checkout checkout, string commit, string branch)
     {

@@ -1,5 +1,7 @@
 using Amazon.SimpleSystemsManagement;
+using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Changes;
+using Quorum.Foundation;
 
 namespace Quorum.Base.Running.Unfinished;
 
@@ -16,6 +18,13 @@ internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
     /// <returns>The unfinished entries, newest first, or null if the parameter does not contain a valid record.</returns>
     public async Task<IReadOnlyList<WorkRecord>?> ReadAsync(CancellationToken cancellation) =>
         await _records.ReadAsync(RecordName.UnfinishedWork, cancellation) is { } text ? WorkText.Read(text) : [];
+
+    /// <returns>Null if no deployment is unfinished, or if that cannot be read.</returns>
+    public async Task<WorkRecord?> FindDeploymentAsync(CancellationToken cancellation)
+    {
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => ReadAsync(cancellation));
+        return unfinishedWork?.FirstOrDefault(work => Advice.To(work.Command).Deploys);
+    }
 
     /// <summary>
     /// Writes the list. An empty list is written too, instead of deleting the parameter, because SSM does not allow a deleted parameter's
