@@ -39,7 +39,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         if (state is null) return null;
 
         var generation = TlsState.Parse(state, names.Path).Certificates;
-        var parameter = PasswordParameter(generation);
+        var parameter = PasswordParameter(names, generation);
         var password = await store.ReadAsync(parameter, cancellation);
         if (password is null) return null;
 
@@ -54,7 +54,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         var created = new List<string>();
         foreach (var generation in AcceptedGenerations(state))
         {
-            var parameter = PasswordParameter(generation);
+            var parameter = PasswordParameter(names, generation);
             var usersFileParameter = UsersFileParameter(names, generation);
 
             // Do not generate a password if SSM already has a password hash for this emergency superuser. The nodes have loaded that hash,
@@ -73,9 +73,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
 
     /// <summary>Deletes the previous emergency superuser's password from SSM, after a rotation has created a new user.</summary>
     public Task DeletePreviousPasswordAsync(TlsState state, CancellationToken cancellation) =>
-        store.DeleteAsync(PasswordParameter(state.Certificates - 1), cancellation);
-
-    private string PasswordParameter(int generation) => PasswordParameter(names, generation);
+        store.DeleteAsync(PasswordParameter(names, state.Certificates - 1), cancellation);
 
     private static string Hash(string password)
     {

@@ -19,14 +19,14 @@ internal static class ReadOnlyBlock
             return;
         }
 
-        await SetAsync(client, index, Setting, "false", cancellation);
+        await SetAsync(client, index, "false", cancellation);
         try
         {
             await change();
         }
         finally
         {
-            await SetAsync(client, index, Setting, "true", CancellationToken.None);
+            await SetAsync(client, index, "true", CancellationToken.None);
         }
     }
 
@@ -40,12 +40,6 @@ internal static class ReadOnlyBlock
         return client.ChangeSettingsOfAsync(all.Select(each => (each.Index.Name, each.Change)), cancellation);
     }
 
-    /// <param name="value">Null removes the setting.</param>
-    private static Task SetAsync(
-        ElasticsearchClient client,
-        IndexSettings index,
-        string setting,
-        string? value,
-        CancellationToken cancellation) =>
-        client.PutOrDeleteDefinitionAsync($"/{Uri.EscapeDataString(index.Name)}/_settings", new() { [setting] = value }, cancellation);
+    private static Task SetAsync(ElasticsearchClient client, IndexSettings index, string value, CancellationToken cancellation) =>
+        client.PutOrDeleteDefinitionAsync($"/{Uri.EscapeDataString(index.Name)}/_settings", new() { [Setting] = value }, cancellation);
 }
