@@ -146,7 +146,7 @@ internal sealed class ClusterReader(
         return (voters, foreign, absent);
     }
 
-    /// <returns>Null if the cluster lacks the API or refuses it. A node that is only busy may have records, so its failure counts.</returns>
+    /// <returns>Null if the cluster lacks the API or refuses it. A busy node may have records, so its failure counts.</returns>
     private async Task<IReadOnlyList<Clients.Elasticsearch.ShutdownRecord>?> ReadShutdownsAsync(CancellationToken cancellation)
     {
         try

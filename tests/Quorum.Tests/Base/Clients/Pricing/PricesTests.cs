@@ -123,7 +123,7 @@ public sealed class PricesTests : IDisposable
     [Theory]
     [InlineData(400, """{ "__type": "a#AccessDeniedException", "Message": "not allowed" }""", "AccessDeniedException: not allowed")]
     [InlineData(400, """{ "__type": "ThrottlingException", "message": "Rate exceeded" }""", "ThrottlingException: Rate exceeded")]
-    [InlineData(502, "<html>", "the response is not a price list")]
+    [InlineData(502, "<html>", "received HTTP 502, but the response is not from the Price List API")]
     [InlineData(200, """{ "PriceList": ["[]"] }""", "the response is not a price list")]
     public async Task List_ThatFails_FallsBackToTheTableAndReportsWhy(int status, string answer, string why)
     {

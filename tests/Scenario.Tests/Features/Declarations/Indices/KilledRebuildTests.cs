@@ -75,7 +75,8 @@ public sealed class KilledRebuildTests : IndexScenario
     /// <param name="atOnce">Runs right after the kill, while a copy may still be under way.</param>
     private async Task ForEachKillAsync(bool lastWriteArrives, Func<string, Task> check, Func<Task>? atOnce = null)
     {
-        var rebuild = await ChangeTypeAsync(Lab);
+        // The stack has no part in a rebuild, and each kill would plan it again.
+        var rebuild = $"{await ChangeTypeAsync(Lab)} --skip ProvisionInfra";
         var start = await Lab.SaveAsync();
         await Lab.RestoreAsync(start);
         var whole = new Runner();
