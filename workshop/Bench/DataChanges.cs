@@ -29,7 +29,8 @@ internal static partial class DataChanges
 
     public static async Task<string[]> DeleteAStreamSoonerAsync(Sandbox sandbox, int round)
     {
-        await sandbox.BuildAsync("Curl", $"/_data_stream/team{round}-logs", "--curl-as", "elastic", "--curl-method", "PUT");
+        var stream = $"/_data_stream/team{round}-logs";
+        await sandbox.BuildAsync("Curl", stream, "--curl-as", "elastic", "--curl-method", "PUT", "--confirm", "quorum-local");
         Replace(Path.Combine(sandbox.Root, "cluster", "ilm", $"team{round}.json"), "\"phases\": {", """
             "phases": { "delete": { "min_age": "30d", "actions": { "delete": {} } },
             """);
