@@ -5,7 +5,7 @@ namespace Quorum.Bench;
 /// <summary>The changes to a team's data whose deployment is measured. Each makes a new change for each round.</summary>
 internal static partial class DataChanges
 {
-    [GeneratedRegex(@"--allow (\S+)")]
+    [GeneratedRegex(@"\b(?:ilm|reindex)-\S+-[0-9a-f]{6}\b")]
     private static partial Regex Consent { get; }
 
     /// <returns>The options that the deployment needs.</returns>
@@ -41,7 +41,7 @@ internal static partial class DataChanges
     {
         var consent = Consent.Match(await sandbox.BuildAsync("Plan"));
         GuaranteeViolatedException.Require(consent.Success, "the plan asked for no consent");
-        return ["--allow", consent.Groups[1].Value];
+        return ["--allow", consent.Value];
     }
 
     private static void Replace(string file, string before, string after) =>
