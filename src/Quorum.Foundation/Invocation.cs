@@ -94,7 +94,8 @@ internal sealed class Invocation(string profile, IReadOnlyList<string> targets, 
             var position = line.FindIndex(option => option.Name == name);
             var advised = new RunOption(name, value is null ? [] : [value]);
             if (position < 0) line.Add(advised);
-            else if (AccumulatingOptions.Contains(name)) line[position] = new(name, [$"{line[position].Value}+{value}"]);
+            else if (AccumulatingOptions.Contains(name) && !$"{value}+".StartsWith($"{line[position].Value}+", StringComparison.Ordinal))
+                line[position] = new(name, [$"{line[position].Value}+{value}"]);
             else line[position] = advised;
         }
 

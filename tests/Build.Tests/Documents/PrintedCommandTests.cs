@@ -27,6 +27,8 @@ public sealed partial class PrintedCommandTests
     [InlineData("Deploy --local-port 4650", "Deploy --profile second", "Deploy --profile second")]
     [InlineData("Rollback --skip-rules capacity", "(again) --skip-rules same-node", "Rollback --skip-rules capacity+same-node")]
     [InlineData("Deploy --allow es-a2-data", "(again) --allow es-b2-data", "Deploy --allow es-a2-data+es-b2-data")]
+    [InlineData("Deploy --allow a b", "(again) --allow a+b+c", "Deploy --allow a+b+c")]
+    [InlineData("Deploy --allow login-a", "(again) --allow login-ab", "Deploy --allow login-a+login-ab")]
     public void Advice_AfterARunWithOptions_KeepsThoseThatItNeeds(string typed, string suggested, string expected)
     {
         var parts = suggested.Split(" --");
