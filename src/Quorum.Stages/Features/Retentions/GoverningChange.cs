@@ -23,8 +23,7 @@ internal sealed partial record GoverningChange(string Id, string Subject, Retent
     public bool IsOnlyLongerNow => RetentionRule.Default.IsHarmless(After, Before);
 
     /// <summary>A phrase that can follow "Deploy would".</summary>
-    public string Summary =>
-        Words.OneLine($"change the retention of {Subject}: {string.Join(", ", RetentionRule.Differences(Before, After))}");
+    public string Summary => Words.OneLine($"change the retention of {Subject}: {RetentionRule.Describe(Before, After)}");
 
     [GeneratedRegex("[^A-Za-z0-9._-]")]
     private static partial Regex NotInAName { get; }

@@ -53,9 +53,13 @@ internal sealed class RetentionRule(IReadOnlyList<Func<FieldChange, bool>> harml
 
     public static RetentionRule Default { get; } = new(Harmless);
 
-    public static IEnumerable<FieldChange> Differences(RetentionTerms before, RetentionTerms after) =>
-        before.PathsDifferingFrom(after).Select(path => new FieldChange(path, before, after));
+    /// <summary>A definition that lost no data has no recorded fields, so only those that lose data are known to be new.</summary>
+    public static string Describe(RetentionTerms before, RetentionTerms after) =>
+        string.Join(", ", Differences(before, after).Where(field => before.Fields.Count > 0 || RetentionTerms.LosesData(field.Path)));
 
     public bool IsHarmless(RetentionTerms before, RetentionTerms after) =>
         Differences(before, after).All(field => harmless.Any(covers => covers(field)));
+
+    private static IEnumerable<FieldChange> Differences(RetentionTerms before, RetentionTerms after) =>
+        before.PathsDifferingFrom(after).Select(path => new FieldChange(path, before, after));
 }

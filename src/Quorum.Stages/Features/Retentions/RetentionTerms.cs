@@ -37,7 +37,7 @@ internal sealed class RetentionTerms(IEnumerable<KeyValuePair<string, string>> f
     public string Hash => ShortHash.Of(Fields.Keys.Select(path => $"{path} {Normalized(path)}"));
 
     /// <summary>Whether a lifecycle policy can lose data before its delete phase, as by downsampling.</summary>
-    public bool HasLossyAction => Fields.Keys.Any(path => path.Split('.') is [_, var action, ..] && !LosslessActions.Contains(action));
+    public bool HasLossyAction => Fields.Keys.Any(IsLossyAction);
 
     /// <param name="body">The policy's values by their dotted paths, which begin with <c>policy.</c>.</param>
     public static RetentionTerms OfLifecyclePolicy(IReadOnlyDictionary<string, string> body)
@@ -86,6 +86,9 @@ internal sealed class RetentionTerms(IEnumerable<KeyValuePair<string, string>> f
         return new(fields);
     }
 
+    public static bool LosesData(string path) =>
+        path.Contains('.') ? path is DeleteAge || IsLossyAction(path) : path is not ("schedule" or "repository");
+
     public bool Has(string path) => Fields.ContainsKey(path);
 
     /// <returns>The field's count, bytes or milliseconds. It is NaN for any other text, and NaN fails every comparison.</returns>
@@ -100,6 +103,8 @@ internal sealed class RetentionTerms(IEnumerable<KeyValuePair<string, string>> f
 
     public IEnumerable<string> PathsDifferingFrom(RetentionTerms other) =>
         Fields.Keys.Union(other.Fields.Keys).Where(path => Normalized(path) != other.Normalized(path));
+
+    private static bool IsLossyAction(string path) => path.Split('.') is [_, var action, ..] && !LosslessActions.Contains(action);
 
     private static bool HasValue(string text) => text is not ("" or "{}");
 

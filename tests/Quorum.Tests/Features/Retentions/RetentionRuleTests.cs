@@ -73,6 +73,22 @@ public sealed class RetentionRuleTests
             GoverningChange.Between(id, "", Policy(Delete.Replace("90d", before)), Policy(Delete.Replace("90d", after)))!.Name;
     }
 
+    [Theory]
+    [InlineData($"{Rollover}.max_age=1d", $"{Rollover}.max_age=1d {Delete}", "delete.min_age (none) → 90d")]
+    [InlineData("warm.min_age=1d", "warm.min_age=1d warm.actions.downsample={}", "warm.downsample (none) → on")]
+    [InlineData(Delete, $"{Delete} warm.actions.shrink={{}}", "warm.shrink (none) → on")]
+    public void Summary_OfALifecyclePolicy_NamesNoFieldThatStays(string before, string after, string expected) =>
+        Assert.EndsWith($"keep: {expected}", GoverningChange.Between("ilm-keep", "keep", Policy(before), Policy(after))?.Summary);
+
+    [Fact]
+    public void Summary_OfASnapshotPolicysFirstRetention_NamesOnlyThatRetention()
+    {
+        var after = RetentionTerms.OfSnapshotPolicy(Values("", "schedule=1d repository=s3 retention.max_count=9"));
+        var change = GoverningChange.Between("slm-own", "own", RetentionTerms.None, after);
+
+        Assert.EndsWith("own: retention.max_count (none) → 9", change?.Summary);
+    }
+
     [Fact]
     public void FormerPolicies_WithoutTheirValues_CountAnyDifferenceAsAChangeFromKeepingAll()
     {

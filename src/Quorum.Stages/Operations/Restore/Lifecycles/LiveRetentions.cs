@@ -96,8 +96,7 @@ internal sealed class LiveRetentions(RestoreSession session)
 
         bool IsShortened(HeldIndex index) => !RetentionRule.Default.IsHarmless(FormerOf(index), TermsOf(index));
 
-        string Describe(HeldIndex index) =>
-            $"{index.Mark.Policy} ({string.Join(", ", RetentionRule.Differences(FormerOf(index), TermsOf(index)))})";
+        string Describe(HeldIndex index) => $"{index.Mark.Policy} ({RetentionRule.Describe(FormerOf(index), TermsOf(index))})";
     }
 
     private static string FormerModeOf(RestoreRecord? record) => record?.Placement.GetValueOrDefault(LifecycleHold.FormerModeSetting) ?? "";
