@@ -20,6 +20,7 @@ using Quorum.Infra.Alarms;
 using Quorum.Rollout;
 using static Quorum.Base.Clients.Aws.TaggedInstances;
 using Failed = Quorum.Base.Running.Failed;
+using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Features.Verification;
 
@@ -130,19 +131,20 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             var secrets = from revision in revisions.Value ?? []
                           from secret in TaskDefinitionSpec.ContainerOf(revision.Value)?.Secrets ?? []
                           select (revision.Key, secret);
-            return facts with
-            {
-                Image = image?.Split('@') is [_, var digest]
-                    ? await TryAsync(() => role.ImageAsync(settings.RepositoryName, digest, image, cancellation))
-                    : new Skipped($"no image is known yet; to build and push one, run {Advice.To("BuildImage PushToEcr")}"),
-                Secrets = secrets.Any()
-                    ? await TryAsync(() => role.SecretsAsync([.. secrets], cancellation))
-                    : new Skipped("no slot has a task definition yet, so there are no secrets to check"),
-                LogStream = write
-                    ? await TryAsync(() => role.LogStreamAsync(infra.LogGroup, clock.Now, cancellation))
-                    : new Skipped("a dry run does not write to the log"),
-            };
+            var imageRead = image?.Split('@') is [_, var digest]
+                ? TryAsync(() => role.ImageAsync(settings.RepositoryName, digest, image, cancellation))
+                : Skip<ImageFact>($"no image is known yet; to build and push one, run {Advice.To("BuildImage PushToEcr")}");
+            var secretsRead = secrets.Any()
+                ? TryAsync(() => role.SecretsAsync([.. secrets], cancellation))
+                : Skip<IReadOnlyList<SecretFact>>("no slot has a task definition yet, so there are no secrets to check");
+            var logWrite = write
+                ? TryAsync(() => role.LogStreamAsync(infra.LogGroup, clock.Now, cancellation))
+                : Skip<string>("a dry run does not write to the log");
+            await Task.WhenAll(imageRead, secretsRead, logWrite);
+            return facts with { Image = await imageRead, Secrets = await secretsRead, LogStream = await logWrite };
         }
+
+        static Task<Reading<T>> Skip<T>(string reason) where T : class => Task.FromResult<Reading<T>>(new Skipped(reason));
     }
 
     private async Task<Reading<AlarmRecipients>> AlarmMailsAsync(CancellationToken cancellation)

@@ -65,12 +65,14 @@ internal sealed class LoginReader(SecretStore store, SecretNames names)
     public async Task<ClusterLogin?> ReadAsync(ClusterUse use, CancellationToken cancellation)
     {
         if (await store.ReadPlainAsync(names.TlsState, cancellation) is null) return null;
-        var cas = await NeedAsync(names.TrustedCas, $"recreate the parameter: {Advice.ProvisionInfra}", cancellation);
-        var (user, parameter) = await UserAsync(use, cancellation);
+        var casRead = NeedAsync(names.TrustedCas, $"recreate the parameter: {Advice.ProvisionInfra}", cancellation);
+        var userRead = UserAsync(use, cancellation);
+        await Task.WhenAll(casRead, userRead);
+        var (user, parameter) = await userRead;
         var wayOut = user == Superuser
             ? $"let Quorum set a new password, using its rescue login (an emergency superuser): {Advice.ProvisionInfra}"
             : $"create new passwords: {Advice.RotateSecrets}";
-        return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, wayOut, cancellation));
+        return new(user, parameter, names.TrustedCas, await casRead, await NeedAsync(parameter, wayOut, cancellation));
     }
 
     /// <summary>The published login of an application or a person; null when there is none.</summary>
