@@ -131,17 +131,19 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             var secrets = from revision in revisions.Value ?? []
                           from secret in TaskDefinitionSpec.ContainerOf(revision.Value)?.Secrets ?? []
                           select (revision.Key, secret);
+
+            // The secrets of a large cluster alone need as many requests as Quorum sends at once.
+            var readSecrets = secrets.Any()
+                ? await TryAsync(() => role.SecretsAsync([.. secrets], cancellation))
+                : new Skipped("no slot has a task definition yet, so there are no secrets to check");
             var imageRead = image?.Split('@') is [_, var digest]
                 ? TryAsync(() => role.ImageAsync(settings.RepositoryName, digest, image, cancellation))
                 : Skip<ImageFact>($"no image is known yet; to build and push one, run {Advice.To("BuildImage PushToEcr")}");
-            var secretsRead = secrets.Any()
-                ? TryAsync(() => role.SecretsAsync([.. secrets], cancellation))
-                : Skip<IReadOnlyList<SecretFact>>("no slot has a task definition yet, so there are no secrets to check");
             var logWrite = write
                 ? TryAsync(() => role.LogStreamAsync(infra.LogGroup, clock.Now, cancellation))
                 : Skip<string>("a dry run does not write to the log");
-            await Task.WhenAll(imageRead, secretsRead, logWrite);
-            return facts with { Image = await imageRead, Secrets = await secretsRead, LogStream = await logWrite };
+            await Task.WhenAll(imageRead, logWrite);
+            return facts with { Image = await imageRead, Secrets = readSecrets, LogStream = await logWrite };
         }
 
         static Task<Reading<T>> Skip<T>(string reason) where T : class => Task.FromResult<Reading<T>>(new Skipped(reason));
