@@ -1,5 +1,6 @@
 using Docker.DotNet;
 using Quorum.Base.Clients.Docker;
+using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Git;
 using Quorum.Base.Clients.Internet;
 using Quorum.Base.Input.Settings;
@@ -51,11 +52,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         // This comes before every refusal, because an interrupted rebuild blocks the writes to its index.
-        if (IsPartOfDeployment && await IndexRebuild.IsAnyRecordedAsync(run))
-        {
-            await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
+        if (IsPartOfDeployment && await IsAccountRightAsync(run) && await IndexRebuild.IsAnyRecordedAsync(run))
             await IndexRebuild.EndInterruptedAsync(run);
-        }
 
         var guarded = CreateGuardedRun(run, isPreview: false);
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
@@ -83,6 +81,20 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         if (!IsPartOfDeployment || await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
 
         return await AnnounceAsync(run, await run.Image.TagAsync(run.Cancellation), outcome);
+    }
+
+    /// <summary>The guard "account" repeats a refusal later, so that somebody without a login still learns of a faulty file.</summary>
+    private static async Task<bool> IsAccountRightAsync(CommandRun run)
+    {
+        try
+        {
+            await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+            return true;
+        }
+        catch (Exception failure) when (failure.IsRemoteFailure || failure is HttpRequestException)
+        {
+            return false;
+        }
     }
 
     /// <summary>First refuses an incomplete checkout or a faulty file, because the later checks would name only its symptoms.</summary>

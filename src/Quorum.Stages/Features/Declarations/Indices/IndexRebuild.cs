@@ -27,7 +27,7 @@ internal sealed class IndexRebuild(
 
     private IndexRecord Record => store.Indices[alias];
 
-    /// <summary>A failure is left to the checks that follow, which explain a wrong account or missing credentials.</summary>
+    /// <summary>A failure is left to the steps that follow, which read the same record and explain it.</summary>
     public static async Task<bool> IsAnyRecordedAsync(CommandRun run)
     {
         try
