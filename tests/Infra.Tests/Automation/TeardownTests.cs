@@ -28,6 +28,33 @@ public sealed class TeardownTests : PulumiTest
     }
 
     [Fact]
+    public async Task Bucket_ThatIsNamed_IsListedBeforeTheNodesStopAndEmptiedAfterwards()
+    {
+        const string version = "<ListVersionsResult><Version><Key>index-0</Key><VersionId>1</VersionId></Version></ListVersionsResult>";
+        pulumi.State = Recorded.Text(19, "state");
+        var steps = new List<string>();
+        RespondToHttp = request =>
+        {
+            steps.Add(request.Split(' ')[0]);
+            if (steps[^1] == "POST") return "<DeleteResult/>";
+
+            return steps.Contains("POST") ? "<ListVersionsResult/>" : version;
+        };
+        using var stack = await ClusterStack.OpenAsync(new(SystemClock.Instance, Clients), Settings, true, Progress, default);
+        var teardown = new Teardown(stack, ["snapshot-bucket"], Progress);
+
+        await teardown.RunAsync(await teardown.PlanAsync(default), () => NoteAsync("stop"), () => NoteAsync("delete"), default);
+
+        Assert.Equal(["GET", "stop", "GET", "POST", "GET", "delete"], steps);
+
+        Task NoteAsync(string step)
+        {
+            steps.Add(step);
+            return Task.CompletedTask;
+        }
+    }
+
+    [Fact]
     public async Task Bucket_LeftOpen_IsMadePrivateAndReservesTheClusterNameUntilDeleted()
     {
         pulumi.State = Recorded.Text(19, "state");
@@ -39,6 +66,7 @@ public sealed class TeardownTests : PulumiTest
         };
 
         Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
+        Assert.True(pulumi.Called("stack import"), "the bucket was not protected again");
         Assert.Equal(["GET", "PUT"], requests.Select(request => request.Split(' ')[0]));
         Assert.All(requests, request => Assert.Contains(Recorded.Cluster, request, StringComparison.Ordinal));
 

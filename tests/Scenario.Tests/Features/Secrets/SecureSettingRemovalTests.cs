@@ -1,3 +1,5 @@
+using Quorum.Features.Secrets;
+using Quorum.Foundation;
 using Quorum.LocalCloud.Ssm;
 
 namespace Quorum.Scenarios.Features.Secrets;
@@ -61,6 +63,24 @@ public sealed class SecureSettingRemovalTests : LabScenario
         await Lab.MustAsync("Deploy");
 
         Assert.Null(Parameters.Find(Parameter));
+    }
+
+    [Fact]
+    public async Task Cleanup_WhileAServiceRefersToTheSetting_LeavesItToTheNextDeployment()
+    {
+        await Lab.MustAsync(RemoveCommand);
+
+        await Lab.OnClusterAsync(cluster =>
+            new KeystoreCleanup(cluster).DeleteRemovedAsync(StageOutcome.Unchanged("any", "any"), Lab.Cancellation));
+
+        Assert.NotNull(Parameters.Find(Parameter));
+        await Lab.MustAsync("Deploy");
+        Assert.Null(Parameters.Find(Parameter));
+
+        // The new parameter has the version of the removed one, so a removal that was not forgotten would hide it.
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
+        await Lab.OnClusterAsync(cluster => cluster.Secrets.Store.WriteSecretAsync(Parameter, "another-secret", true, Lab.Cancellation));
+        Assert.Contains($"for the changed keystore: {Setting}", (await Lab.MustAsync("Plan")).Output);
     }
 
     [Fact]

@@ -44,6 +44,27 @@ public sealed class DestroyTests : LabScenario
         Assert.Equal(6, Directory.GetDirectories(Path.Combine(Lab.Copy.LocalFolder, "volumes")).Length);
     }
 
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    public async Task Destroy_DuringAScaleIn_IsRefusedUnlessItDeletesEveryVolume()
+    {
+        await Lab.MustAsync("Deploy");
+        Lab.Set("SlotsPerZone", "1");
+        await Lab.MustAsync("ProvisionInfra");
+        var tasks = await Lab.TasksAsync();
+        string[] everyVolume = [.. Volumes.SelectMany(volume => (string[])[volume, volume.Replace('1', '2')])];
+
+        foreach (var command in (string[])["Destroy --dry-run", $"Destroy --confirm {Lab.ClusterName}"])
+        {
+            var refused = await Lab.RunAsync(command);
+            Assert.Contains("es-a2, es-b2, es-c2 will leave the cluster", refused.Output);
+            Assert.All(everyVolume, volume => Assert.Contains(volume, refused.Output));
+        }
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        Assert.Equal(StageResult.Changed, (await DestroyAsync(everyVolume)).Result);
+    }
+
     /// <summary>ECS deregisters a terminated instance automatically only if the instance's agent was connected.</summary>
     [Fact]
     [FromNothing]

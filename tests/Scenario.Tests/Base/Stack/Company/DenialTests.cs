@@ -134,6 +134,20 @@ public sealed class DenialTests : CompanyScenario
     }
 
     [Fact]
+    public async Task Destroy_AsTheDeployRole_IsRefusedBeforeItStopsANode()
+    {
+        Lab.Set("InfraOptions", StackChange.GitHubOption);
+        await Lab.MustAsync("Deploy");
+        var tasks = await Lab.TasksAsync();
+
+        var refused = await TryInWorkflowAsync(StackChange.Destroy);
+
+        Assert.Contains("the deploy role may not delete", refused.Output);
+        Assert.NotEmpty(tasks);
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
+    [Fact]
     public async Task Deletion_ThatFailsForAnotherReason_IsNeverSkipped()
     {
         await Lab.MustAsync(Provision);
