@@ -75,6 +75,37 @@ public sealed class StreamRetentionTests : LabScenario
     }
 
     [Fact]
+    public async Task ClustersDefault_ThatAnExistingStreamUses_AsksOnlyIfItFalls()
+    {
+        Declare(""" "lifecycle":{} """);
+        await DeployDefaultAsync("30d");
+        await Lab.SendAsync("PUT", "/_data_stream/events");
+        await new Ilm(Lab).UntilGreenAsync();
+
+        Assert.True((await DeployDefaultAsync("60d")).Succeeded);
+        Assert.Contains("data_retention 60d → 59d, which affects the existing events", (await DeployDefaultAsync("59d")).Output);
+
+        Task<LabRun> DeployDefaultAsync(string retention)
+        {
+            Lab.Copy.Write("cluster/settings.yml", $"data_streams.lifecycle.retention.default: {retention}");
+            return Lab.RunAsync("Deploy");
+        }
+    }
+
+    [Fact]
+    public async Task Lifecycle_SwitchedOffInFrontOfAPolicy_NeedsAConsent()
+    {
+        await DeployStreamAsync("90d");
+        await Lab.SendAsync("PUT", "/events/_settings", """{"index.lifecycle.name":"week","index.lifecycle.prefer_ilm":false}""");
+        Declare(""" "lifecycle":{"data_retention":"90d","enabled":false} """);
+
+        var refused = await Lab.RunAsync("Deploy");
+
+        Assert.False(refused.Succeeded, refused.Output);
+        Assert.Contains("managed_by the stream → ILM", refused.Output);
+    }
+
+    [Fact]
     public async Task FailureRetention_InAComponent_IsAppliedAndAsksOnlyBelowTheDefaultOf30Days()
     {
         DeclareComponent("""{"enabled":true}""");
