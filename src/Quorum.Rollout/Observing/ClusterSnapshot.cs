@@ -23,6 +23,9 @@ internal sealed record ClusterSnapshot
     /// <summary>False: node shutdown records cannot be used here (found by asking, not assumed from the version).</summary>
     public bool ShutdownRecordsUsable { get; init; } = true;
 
+    /// <summary>The error with which the cluster refuses to report its disks, or null if it reports them.</summary>
+    public string? DisksRefusal { get; init; }
+
     public string ClusterUuid { get; init; } = "";
 
     public HealthStatus Health { get; init; }

@@ -127,6 +127,9 @@ internal static class NodeRules
     /// <summary>Above the low watermark Elasticsearch puts no copy on a node, so that a shard may not find its way back.</summary>
     public static Obstacle? DiskLowWatermark(RollView view, SlotSet set)
     {
+        if (view.Cluster.DisksRefusal is { } refusal)
+            return new($"the disks cannot be read: {refusal}", $"allow that request for Quorum's user; {OrSkip("disk-low-watermark")}");
+
         foreach (var node in view.Cluster.Nodes)
         {
             if (node is null || (node.Roles & SlotRoles.AnyData) == 0 || node.Roles.IsFrozenOnly()) continue;

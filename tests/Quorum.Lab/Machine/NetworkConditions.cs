@@ -62,10 +62,13 @@ internal sealed class NetworkConditions(VirtualClock clock)
     /// <summary>The name of a <see cref="Write"/> to one of AWS's JSON APIs that IAM denies.</summary>
     public string? DeniedWrite { get; set; }
 
+    /// <summary>The path of a request that the nodes refuse for lack of a privilege.</summary>
+    public string? DeniedPath { get; set; }
+
     /// <summary>Whether a Quorum command makes the current call. Calls from the test and its background load are never disturbed.</summary>
     private static bool IsCommandCall => Invocation.Current is not null;
 
-    /// <returns>AWS's error response, or null if the service is up and the call is within its rate limit.</returns>
+    /// <returns>An error response, or null if the service is up, and the call is allowed and within its rate limit.</returns>
     public HttpResponseMessage? Throttle(HttpRequestMessage request, byte[] body)
     {
         if (IsCommandCall && UnavailableServices.Any(service => IsSignedFor(request, service)))
@@ -75,6 +78,12 @@ internal sealed class NetworkConditions(VirtualClock clock)
         {
             var denial = new StringContent("""{"__type":"AccessDeniedException","message":"A policy denies this call"}""");
             return new(HttpStatusCode.BadRequest) { Content = denial, RequestMessage = request };
+        }
+
+        if (IsCommandCall && request.RequestUri!.AbsolutePath == DeniedPath)
+        {
+            var denial = new StringContent("""{"error":{"type":"security_exception","reason":"action is unauthorized"},"status":403}""");
+            return new(HttpStatusCode.Forbidden) { Content = denial, RequestMessage = request };
         }
 
         if (!LimitsRates || !IsCommandCall || OperationOf(request, body) is not { } operation) return null;

@@ -49,14 +49,14 @@ internal sealed class ClusterReader(
         var nodesRead = client.NodeListAsync(cancellation);
         var tableRead = table.ReadAsync(client, goal, cancellation);
         var settingsRead = Settings.ReadAsync(client, at, cancellation);
-        var statsRead = client.StatsAsync(cancellation);
+        var statsRead = ReadStatsAsync(cancellation);
         var shutdownsRead = ReadShutdownsAsync(cancellation);
         var snapshots = client.RunningSnapshotsAsync(cancellation);
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots);
         var ((health, reachedMaster), (layout, shards, tableNode)) = (await healthRead, await tableRead);
         var (nodes, nodeCount) = await nodesRead;
         var settings = (await settingsRead).ForNode(nodes, layout.Master);
-        var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
+        var (voting, (stats, statsRefusal), shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
         var responses = new ClusterResponses(
             [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
             [nodeCount, health.NumberOfNodes, layout.NumberOfNodes])
@@ -74,6 +74,7 @@ internal sealed class ClusterReader(
             // API.
             ShutdownRecordsUsable = shutdowns is not null
                 && nodes.Select(node => ElasticsearchVersion.Parse(node.Version).Major).Distinct().Count() <= 1,
+            DisksRefusal = statsRefusal,
             ClusterUuid = voting.ClusterUuid is "_na_" ? "" : voting.ClusterUuid,
             Health = health.Status,
             Initializing = health.InitializingShards,
@@ -144,6 +145,19 @@ internal sealed class ClusterReader(
             else foreign++;
         }
         return (voters, foreign, absent);
+    }
+
+    /// <summary>A lasting refusal is left to the rule that needs the disks, so that the user can skip that rule.</summary>
+    private async Task<(IReadOnlyList<NodeStats> Stats, string? Refusal)> ReadStatsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return (await client.StatsAsync(cancellation), null);
+        }
+        catch (ElasticsearchException e) when (!e.IsTemporary && (int?)e.Status >= 400)
+        {
+            return ([], e.Message);
+        }
     }
 
     /// <returns>Null if the cluster lacks the API or refuses it. A busy node may have records, so its failure counts.</returns>

@@ -90,13 +90,21 @@ public sealed class ClusterReadingTests : IDisposable
 
     [Theory]
     [InlineData("/_nodes/stats/fs,jvm", HttpStatusCode.TooManyRequests)]
-    [InlineData("/_nodes/stats/fs,jvm", HttpStatusCode.Forbidden)]
     [InlineData("/_nodes/shutdown", HttpStatusCode.TooManyRequests)]
     public async Task Poll_WithoutTheDisksOrTheShutdownRecords_FailsInsteadOfPassingTheRules(string path, HttpStatusCode status)
     {
         _answers[path] = status;
 
         Assert.Equal(status, (await Assert.ThrowsAsync<ElasticsearchException>(ReadAsync)).Status);
+    }
+
+    [Fact]
+    public async Task Poll_ByAUserWhoMayNotReadTheDisks_DoesNotPassTheirRule()
+    {
+        Assert.True(await RollPassesAsync("disk-low-watermark"));
+        _answers["/_nodes/stats/fs,jvm"] = HttpStatusCode.Forbidden;
+
+        Assert.False(await RollPassesAsync("disk-low-watermark"));
     }
 
     [Fact]
