@@ -108,6 +108,7 @@ jobs:
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/install-provider.sh
       - run: .github/scripts/install-opensearch.sh
+      - run: .github/scripts/install-boot-disk.sh
       - run: exec ./build.sh TestScheduled --test-part "$PART/10"
         env:
           PART: ${{ matrix.part }}

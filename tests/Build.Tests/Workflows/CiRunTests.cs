@@ -85,6 +85,7 @@ public sealed class CiRunTests
         folder.Write(".ci/install-tools", "");
         folder.Write(".github/scripts/install-provider.sh", "");
         folder.Write(".github/scripts/install-opensearch.sh", "");
+        folder.Write(".github/scripts/install-boot-disk.sh", "");
         folder.Write(AnalyzersScript, File.ReadAllText(Path.Combine(ProcessRun.Repository, AnalyzersScript)));
         folder.Write("build.sh", buildScript);
         folder.Write(".github/scripts/other-machine.sh", "echo '3 passed, 0 failed'");
