@@ -103,7 +103,11 @@ internal static class AllRules
             "an index would have fewer active shard copies than its setting `index.write.wait_for_active_shards` requires",
             NoWait,
             CopyRules.WaitForActiveShards),
-        new("disk-low-watermark", "a data disk is above the low watermark, or cannot be checked", NoWait, NodeRules.DiskLowWatermark),
+        new(
+            "disk-low-watermark",
+            "a data disk is above the low watermark, or the cluster refuses to report the disks",
+            NoWait,
+            NodeRules.DiskLowWatermark),
         new(
             WorkRules.SnapshotRuleName,
             "a slot that would restart has a primary shard that a running snapshot still needs (not checked by `Rollback`)",

@@ -58,6 +58,9 @@ internal sealed class ElasticsearchException(
         Type == TypePartial
         || Status is not { } code || (int)code >= 500 || code is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests;
 
+    /// <summary>Elasticsearch responded with an error that it would also give to a retry.</summary>
+    public bool IsRefusal => !IsTemporary && (int?)Status >= 400;
+
     /// <summary>True when the call cannot have changed anything: no connection was made, or Elasticsearch refused it for good.</summary>
-    public bool HadNoEffect => Type is TypeUnreachable or TypeThrottled || (!IsTemporary && (int)Status! >= 400);
+    public bool HadNoEffect => Type is TypeUnreachable or TypeThrottled || IsRefusal;
 }

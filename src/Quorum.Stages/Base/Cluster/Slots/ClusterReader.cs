@@ -154,7 +154,7 @@ internal sealed class ClusterReader(
         {
             return (await client.StatsAsync(cancellation), null);
         }
-        catch (ElasticsearchException e) when (!e.IsTemporary && (int?)e.Status >= 400)
+        catch (ElasticsearchException e) when (e.IsRefusal)
         {
             return ([], e.Message);
         }
@@ -167,7 +167,7 @@ internal sealed class ClusterReader(
         {
             return await client.ShutdownsAsync(cancellation);
         }
-        catch (ElasticsearchException e) when (e.Status == HttpStatusCode.NotImplemented || (!e.IsTemporary && (int?)e.Status >= 400))
+        catch (ElasticsearchException e) when (e.IsRefusal || e.Status == HttpStatusCode.NotImplemented)
         {
             return null;
         }
