@@ -69,7 +69,7 @@ public sealed class DataLossTests
         var plan = DestroyPlan.Of(graph, ["key"]);
 
         Assert.Contains("key", plan.KeptNames);
-        Assert.Equal(plan.Deleted.Where(urn => graph.ByUrn(urn)!.Protect), plan.Unprotected);
+        Assert.DoesNotContain(plan.Deleted, urn => urn.EndsWith("::key", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class DataLossTests
         var graph = await Configs.Small.GraphAsync();
         var settings = Configs.Local("root") with { Provision = new() { AsDeployRole = true } };
 
-        Teardown.RequirePermissions(settings, graph, new([], [], [graph.Named("vpc")!.Urn]));
+        Teardown.RequirePermissions(settings, graph, new([], [graph.Named("vpc")!.Urn]));
         Assert.Throws<StageException>(() => Teardown.RequirePermissions(settings, graph, DestroyPlan.Of(graph, [])));
     }
 }

@@ -52,12 +52,13 @@ public sealed class EmbeddedEngineTests : LabScenario
         await StepAsync(9, () => engine.ApplyAsync(true, default));
 
         var plan = DestroyPlan.Of(state.Graph, []);
+        var protectedUrns = plan.Deleted.Where(urn => state.Graph.ByUrn(urn)!.Protect).ToList();
         await StepAsync(12, () => engine.DestroyAsync([], default));
-        foreach (var urn in plan.Unprotected) await StepAsync(13, () => engine.UnprotectAsync(urn, default));
+        foreach (var urn in protectedUrns) await StepAsync(13, () => engine.UnprotectAsync(urn, default));
         await StepAsync(20, async () => Assert.True(await engine.PreviewAsync(true, default) is { Steps: [], ChangesState: true }));
         await StepAsync(14, () => engine.DestroyAsync([.. plan.Kept, "es-a9-data"], default));
         await StepAsync(15, () => engine.DestroyAsync(plan.Kept, default), failingResource: "vpc");
-        await StepAsync(16, () => engine.UnprotectAsync(plan.Unprotected.Single(urn => urn.EndsWith("dns-zone")), default));
+        await StepAsync(16, () => engine.UnprotectAsync(protectedUrns.Single(urn => urn.EndsWith("dns-zone")), default));
         await StepAsync(17, () => engine.DestroyAsync(plan.Kept, default));
 
         StackChange.AddSnapshot(Lab);

@@ -4,9 +4,8 @@ namespace Quorum.Base.Stack.Graph;
 
 /// <summary>Decides what Destroy keeps: data volumes, the snapshot bucket and keys, unless a person named each of them.</summary>
 /// <param name="Kept">URNs that stay, with their components and dependencies.</param>
-/// <param name="Unprotected">URNs whose protection must be removed before they can be deleted.</param>
 /// <param name="Deleted">URNs to delete.</param>
-internal sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<string> Unprotected, IReadOnlyList<string> Deleted)
+internal sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<string> Deleted)
 {
     /// <summary>GitHub's provider too: there is one in an account, and another cluster's workflows may log in by it.</summary>
     internal static readonly string[] KeptTypes = [AwsTypes.Volume, AwsTypes.Bucket, AwsTypes.Key, AwsTypes.GitHubProvider];
@@ -67,14 +66,8 @@ internal sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<str
                     waiting.Enqueue(part);
         }
 
-        var deleted = graph.Resources.Where(resource => resource.Custom && !kept.Contains(resource.Urn)).ToArray();
-        return new(
-            [.. kept.Order(StringComparer.Ordinal)],
-            [.. deleted.Where(resource => resource.Protect).Select(resource => resource.Urn)],
-            [.. deleted.Select(resource => resource.Urn)])
-        {
-            EndsTheCluster = left.Length == 0,
-        };
+        var deleted = graph.Resources.Where(resource => resource.Custom && !kept.Contains(resource.Urn)).Select(resource => resource.Urn);
+        return new([.. kept.Order(StringComparer.Ordinal)], [.. deleted]) { EndsTheCluster = left.Length == 0 };
     }
 
     /// <summary>Returns the volumes of the master-eligible slots. Without outputs, any volume may be one.</summary>
