@@ -18,6 +18,9 @@ public sealed class RevertedAccessTests : LabScenario
         {
             await scenario.UsersAndTokens_ChangedAfterTheSnapshot_DoNotWorkAndAreNamed(isResumed: false);
             await scenario.ManagedLogins_RestoredFromACheckoutThatIsBehind_EndAsTheyWereExceptAChangedOwnPassword(isResumed: false);
+
+            // The next tests deploy to the same cluster, which a checkout that is behind may not do.
+            scenario.Lab.Git("reset", "--hard", "ORIG_HEAD");
         });
 
     [Theory]
