@@ -59,7 +59,7 @@ internal sealed class ClusterMaterial(SecretStore store, SecretNames names, Infr
     {
         var slot = infra.Slots[0];
         if (await StateAsync(cancellation) is not { } state
-            || await store.ReadAsync(names.Certificate(state.Certificates, slot.Name), cancellation) is not { } pem)
+            || await ReadCertificatesAsync(state.Certificates, cancellation) is not [{ } pem, ..])
             return null;
         using var certificate = X509Certificate2.CreateFromPem(pem);
         return DnsNames(slot).FirstOrDefault(name => !certificate.MatchesHostname(name, allowCommonName: false));
@@ -89,9 +89,13 @@ internal sealed class ClusterMaterial(SecretStore store, SecretNames names, Infr
     /// </summary>
     internal async Task<CertificateValidity?> ReadValidityAsync(int generation, CancellationToken cancellation)
     {
-        var pems = await store.ReadAllAsync(infra.Slots.Select(slot => names.Certificate(generation, slot.Name)), cancellation);
+        var pems = await ReadCertificatesAsync(generation, cancellation);
         return CertificateValidity.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
     }
+
+    /// <summary>Callers that need only one certificate also use this, because the run then has the response in its cache.</summary>
+    private Task<List<string?>> ReadCertificatesAsync(int generation, CancellationToken cancellation) =>
+        store.ReadAllAsync(infra.Slots.Select(slot => names.Certificate(generation, slot.Name)), cancellation);
 
     /// <summary>Returns whether the CA's key is in SSM. The manual allows users to delete it.</summary>
     internal async Task<bool> HasCaKeyAsync(TlsState state, CancellationToken cancellation) =>

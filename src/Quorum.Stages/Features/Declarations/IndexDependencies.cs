@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Foundation;
 
@@ -45,13 +46,12 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
 
     private async Task<List<Problem>> FindAsync(Func<string, bool> isSelected)
     {
-        var (readingIndices, readingStreams) = (client.IndexSettingsAsync(cancellation), client.DataStreamsAsync(cancellation));
-        await Task.WhenAll(readingIndices, readingStreams);
+        var (all, members) = await Concurrently.BothAsync(client.IndexSettingsAsync(cancellation), client.DataStreamsAsync(cancellation));
 
         // Skip names that begin with a dot, because Elasticsearch and Kibana manage those.
-        var streams = (await readingStreams).Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(isSelected)).ToDictionary();
+        var streams = members.Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(isSelected)).ToDictionary();
         var backingIndices = streams.Values.SelectMany(indices => indices).ToHashSet();
-        var teamIndices = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backingIndices.Contains(index.Name));
+        var teamIndices = all.Where(index => !index.Name.StartsWith('.') || backingIndices.Contains(index.Name));
         var rolledOver = streams.Values.SelectMany(indices => indices.SkipLast(1));
 
         var warnings = new List<Problem>();

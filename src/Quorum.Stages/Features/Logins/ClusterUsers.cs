@@ -2,6 +2,7 @@ using System.Net;
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Cluster.Security;
 using Quorum.Foundation;
 
@@ -120,9 +121,9 @@ internal sealed class ClusterUsers(
     /// </summary>
     private async Task<ClusterLogin?> AdminAsync(CancellationToken cancellation)
     {
-        var login = await logins.ReadAsync(ClusterUse.Admin, cancellation);
+        var (login, next) = await Concurrently.BothAsync(
+            logins.ReadAsync(ClusterUse.Admin, cancellation), store.ReadAsync(names.NextElasticPassword, cancellation));
         if (login is null) return null;
-        var next = await store.ReadAsync(names.NextElasticPassword, cancellation);
         try
         {
             if (next is null) return await connect(login).AuthenticateAsync(cancellation) is null ? null : login;

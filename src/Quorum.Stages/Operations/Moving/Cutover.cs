@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Features.Snapshots.Lifecycles;
 using Quorum.Operations.Restore.Lifecycles;
 
@@ -31,9 +32,8 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
     {
         // Check again that the alias names are free. If an application has written to one of those names on this cluster in the meantime,
         // Elasticsearch has created an index with that name.
-        var (aliasesRead, namesRead) = (client.AliasesAsync(cancellation), client.NamesInUseAsync(cancellation));
-        await Task.WhenAll(aliasesRead, namesRead);
-        var target = plan.Target with { Aliases = await aliasesRead, Names = await namesRead };
+        var (aliasesInUse, names) = await Concurrently.BothAsync(client.AliasesAsync(cancellation), client.NamesInUseAsync(cancellation));
+        var target = plan.Target with { Aliases = aliasesInUse, Names = names };
         var aliases = new AliasPlan(plan with { Target = target }, old);
         if (aliases.Obstacles.Count > 0)
             throw MoveRefusedException.For(

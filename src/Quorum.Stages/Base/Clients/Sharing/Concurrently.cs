@@ -9,6 +9,13 @@ internal static class Concurrently
     /// <summary>This limit keeps the requests far below the ECS rate limit of an account, and the master's task queue short.</summary>
     public const int MaxRequests = 8;
 
+    /// <summary>Waits for two requests that have begun. If both fail, the failure of the first is thrown.</summary>
+    public static async Task<(TFirst, TSecond)> BothAsync<TFirst, TSecond>(Task<TFirst> first, Task<TSecond> second)
+    {
+        await Task.WhenAll(first, second).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return (await first, await second);
+    }
+
     /// <returns>The results, in the same order as the items.</returns>
     public static async Task<TResult[]> SelectAsync<T, TResult>(
         IEnumerable<T> items, Func<T, Task<TResult>> send, CancellationToken cancellation)

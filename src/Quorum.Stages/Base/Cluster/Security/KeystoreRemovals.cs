@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Changes;
+using Quorum.Base.Clients.Sharing;
 
 namespace Quorum.Base.Cluster.Security;
 
@@ -14,8 +15,7 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     /// <summary>Returns the versions of the parameters under a path, except parameters that are marked as removed.</summary>
     public async Task<Dictionary<string, long>> RemainingVersionsAsync(string path, CancellationToken cancellation)
     {
-        var stored = await store.VersionsAsync(path, cancellation);
-        var entries = await ReadAsync(cancellation);
+        var (stored, entries) = await Concurrently.BothAsync(store.VersionsAsync(path, cancellation), ReadAsync(cancellation));
         return stored.Where(parameter => !entries.Contains(EntryOf(parameter.Key, parameter.Value))).ToDictionary();
     }
 

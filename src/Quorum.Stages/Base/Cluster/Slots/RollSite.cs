@@ -189,17 +189,17 @@ internal sealed class RollSite(
     /// </summary>
     public Task<string> DescribeOldInstancesAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => "", async () =>
     {
-        var templates = await Instances.TemplatesAsync(cancellation);
+        var (templates, oldBastion) =
+            await Concurrently.BothAsync(Instances.TemplatesAsync(cancellation), Instances.OldBastionAsync(cancellation));
         var goal = new Goal(
             infra.ClusterName, PresentGoal.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
         var snapshot = await Instances.ReadAsync(goal, cancellation);
         var outdated = goal.All.Where(slot => snapshot.BehindOf(slot, goal) is not null);
         const string outdatedParts = "an outdated AMI, instance type, tags or user data";
-        var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
         if (outdated.IsEmpty)
-            return hasOldBastion ? $"the bastion has {outdatedParts}; to replace the bastion, run {Advice.RefreshInstances}" : "";
+            return oldBastion is null ? "" : $"the bastion has {outdatedParts}; to replace the bastion, run {Advice.RefreshInstances}";
 
-        var bastion = hasOldBastion ? "; the bastion's instance is also out of date" : "";
+        var bastion = oldBastion is null ? "" : "; the bastion's instance is also out of date";
         var has = outdated.Count == 1 ? "has" : "have";
         return $"{Words.Count(outdated.Count, "slot")} ({goal.Names(outdated)}) {has} {outdatedParts}{bastion}; "
             + $"to replace the old instances, run {Advice.RefreshInstances}";

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Base.Clients.Sharing;
 
 namespace Quorum.Base.Clients.Elasticsearch.Client;
 
@@ -19,12 +20,11 @@ internal sealed partial class ElasticsearchClient
     public async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(CancellationToken cancellation)
     {
         // The two requests are sent concurrently, so that they can share one RunCommand call to the bastion.
-        var undottedRead = GetAsync<Dictionary<string, WireSettings>>(UndottedIndicesPath, cancellation);
-        var dottedRead = GetAsync<WireDottedState>(DottedIndicesPath, cancellation);
-        await Task.WhenAll(undottedRead, dottedRead);
+        var (undotted, dottedState) = await Concurrently.BothAsync(
+            GetAsync<Dictionary<string, WireSettings>>(UndottedIndicesPath, cancellation),
+            GetAsync<WireDottedState>(DottedIndicesPath, cancellation));
 
-        var undotted = await undottedRead;
-        var state = (await dottedRead).Metadata;
+        var state = dottedState.Metadata;
         var dotted = state?.Indices ?? [];
         var failures = state?.DataStream is null ? [] : await GetAsync<Dictionary<string, WireSettings>>(FailureIndicesPath, cancellation);
         return
