@@ -144,7 +144,7 @@ public sealed class GuardTests
         Assert.Contains(plan.Deleted, urn => urn.EndsWith("::vpc", StringComparison.Ordinal));
         // What stays must not stand on anything that goes.
         Assert.Subset(plan.Kept.ToHashSet(), plan.Kept.SelectMany(urn => graph.ByUrn(urn)!.Dependencies).ToHashSet());
-        Assert.Contains(plan.Deleted, urn => urn.EndsWith("::dns-zone", StringComparison.Ordinal));
+        Assert.Contains(plan.Deleted, urn => urn.EndsWith("::dns-zone", StringComparison.Ordinal) && graph.ByUrn(urn)!.Protect);
     }
 
     /// <summary>Half of three voters can never elect a master: the next deployment would wait for one for ever.</summary>
@@ -166,6 +166,6 @@ public sealed class GuardTests
         var plan = DestroyPlan.Of(graph, named.Split(' '));
         Assert.Equal(endsTheCluster, plan.EndsTheCluster);
         Assert.Equal(3 - named.Split(' ').Length, plan.KeptNames.Count(name => name.EndsWith("-data", StringComparison.Ordinal)));
-        Assert.Contains(plan.Deleted, urn => urn.EndsWith("::es-a1-data", StringComparison.Ordinal));
+        Assert.Contains(plan.Deleted, urn => urn.EndsWith("::es-a1-data", StringComparison.Ordinal) && graph.ByUrn(urn)!.Protect);
     }
 }

@@ -7,6 +7,7 @@ using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Clients.Internet;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Cluster.Security;
 using Quorum.Base.Cluster.Slots;
 using Quorum.Base.Input.Settings;
@@ -142,8 +143,8 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             var logWrite = write
                 ? TryAsync(() => role.LogStreamAsync(infra.LogGroup, clock.Now, cancellation))
                 : Skip<string>("a dry run does not write to the log");
-            await Task.WhenAll(imageRead, logWrite);
-            return facts with { Image = await imageRead, Secrets = readSecrets, LogStream = await logWrite };
+            var (pulled, logStream) = await Concurrently.BothAsync(imageRead, logWrite);
+            return facts with { Image = pulled, Secrets = readSecrets, LogStream = logStream };
         }
 
         static Task<Reading<T>> Skip<T>(string reason) where T : class => Task.FromResult<Reading<T>>(new Skipped(reason));

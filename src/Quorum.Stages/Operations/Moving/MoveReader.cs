@@ -1,6 +1,7 @@
 using System.Net;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -27,10 +28,10 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         var target = await targetTask;
         MoveSnapshot.RequireReadable(chosen, target.Oldest);
 
-        var sizesTask = client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
-        var primariesTask = client.PrimaryStatisticsAsync(target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
-        await Task.WhenAll(sizesTask, primariesTask);
-        return new(request, source.Key, (await sizesTask).Single(), target, await primariesTask)
+        var (sizes, primaries) = await Concurrently.BothAsync(
+            client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation),
+            client.PrimaryStatisticsAsync(target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation));
+        return new(request, source.Key, sizes.Single(), target, primaries)
         {
             OldCluster = oldStateTask is null ? null : await oldStateTask,
             LocalIndices = localIndicesTask is null ? [] : await localIndicesTask,

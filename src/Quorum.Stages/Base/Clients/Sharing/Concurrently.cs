@@ -1,8 +1,8 @@
 namespace Quorum.Base.Clients.Sharing;
 
 /// <summary>
-/// Sends one request for each of many items, a few at a time. After a failure, no further request begins. The first failure is thrown when
-/// the requests that are under way have ended.
+/// Overlaps requests: either two different ones, or one for each of many items, a few at a time. After a failure, no further request
+/// begins. The first failure is thrown when the requests that are under way have ended.
 /// </summary>
 internal static class Concurrently
 {

@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Access;
 using Quorum.Base.Clients.Aws;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Foundation;
 
 namespace Quorum.Base.Cluster.Security;
@@ -66,13 +67,11 @@ internal sealed class LoginReader(SecretStore store, SecretNames names)
     {
         if (await store.ReadPlainAsync(names.TlsState, cancellation) is null) return null;
         var casRead = NeedAsync(names.TrustedCas, $"recreate the parameter: {Advice.ProvisionInfra}", cancellation);
-        var userRead = UserAsync(use, cancellation);
-        await Task.WhenAll(casRead, userRead);
-        var (user, parameter) = await userRead;
+        var (cas, (user, parameter)) = await Concurrently.BothAsync(casRead, UserAsync(use, cancellation));
         var wayOut = user == Superuser
             ? $"let Quorum set a new password, using its rescue login (an emergency superuser): {Advice.ProvisionInfra}"
             : $"create new passwords: {Advice.RotateSecrets}";
-        return new(user, parameter, names.TrustedCas, await casRead, await NeedAsync(parameter, wayOut, cancellation));
+        return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, wayOut, cancellation));
     }
 
     /// <summary>The published login of an application or a person; null when there is none.</summary>

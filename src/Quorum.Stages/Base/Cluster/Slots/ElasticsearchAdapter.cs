@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
@@ -133,12 +134,11 @@ internal sealed class ElasticsearchAdapter(
         List<(string Name, WorkDone Done)> work = [];
         await CallAsync(async client =>
         {
-            var (recoveries, snapshots) = (client.RecoveriesAsync(cancellation), client.RunningSnapshotsAsync(cancellation));
-            await Task.WhenAll(recoveries, snapshots);
-            foreach (var each in await recoveries)
-                work.Add((each.ShardName, new(each.BytesRecovered, each.Bytes, each.TranslogOpsRecovered)));
-            foreach (var each in await snapshots) work.Add((each.Name, new(0, 0, each.SavedShardCount)));
-            foreach (var each in await ProgressOfAsync(await snapshots, client, cancellation))
+            var (recoveries, snapshots) = await Concurrently.BothAsync(
+                client.RecoveriesAsync(cancellation), client.RunningSnapshotsAsync(cancellation));
+            foreach (var each in recoveries) work.Add((each.ShardName, new(each.BytesRecovered, each.Bytes, each.TranslogOpsRecovered)));
+            foreach (var each in snapshots) work.Add((each.Name, new(0, 0, each.SavedShardCount)));
+            foreach (var each in await ProgressOfAsync(snapshots, client, cancellation))
                 work.Add((each.Name, new(each.CopiedBytes, each.Bytes)));
         });
         return work.AggregateBy(each => each.Name, default(WorkDone), (sum, each) => sum.Plus(each.Done)).ToDictionary();

@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 
 namespace Quorum.Features.Declarations.Indices;
 
@@ -8,9 +9,9 @@ internal sealed record LiveIndices(Dictionary<string, IndexSettings> Indices, IL
 {
     public static async Task<LiveIndices> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        var (indices, aliases) = (client.IndexSettingsAsync(cancellation), client.AliasMembersAsync(cancellation));
-        await Task.WhenAll(indices, aliases);
-        return new((await indices).ToDictionary(index => index.Name), await aliases);
+        var (indices, aliases) = await Concurrently.BothAsync(
+            client.IndexSettingsAsync(cancellation), client.AliasMembersAsync(cancellation));
+        return new(indices.ToDictionary(index => index.Name), aliases);
     }
 
     /// <summary>Reads the nodes' clock, with which Elasticsearch also dates its snapshots.</summary>

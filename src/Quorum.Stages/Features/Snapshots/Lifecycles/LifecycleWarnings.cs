@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 
@@ -36,13 +37,12 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
 
     public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
     {
-        var holdTask = FindHoldAsync(indices);
-        var dueForDeletionTask = FindDueForDeletionAsync(indices.Where(index => !LifecycleMark.IsMarked(index)));
-        await Task.WhenAll(holdTask, dueForDeletionTask);
+        var (hold, dueForDeletion) = await Concurrently.BothAsync(
+            FindHoldAsync(indices), FindDueForDeletionAsync(indices.Where(index => !LifecycleMark.IsMarked(index))));
 
         var warnings = new List<Problem>();
-        if (await holdTask is { } hold) warnings.Add(hold);
-        if (await dueForDeletionTask is [_, ..] dueForDeletion)
+        if (hold is not null) warnings.Add(hold);
+        if (dueForDeletion is not [])
             warnings.Add(Problem.Warning(
                 "these indices have no ILM policy, but are still in the delete phase of an earlier one, "
                     + $"so any new policy would delete them at once: {Words.ShortList(dueForDeletion)}",

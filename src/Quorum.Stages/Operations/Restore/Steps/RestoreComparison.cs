@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
+using Quorum.Base.Clients.Sharing;
 using Quorum.Features.Snapshots;
 using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
@@ -62,18 +63,18 @@ internal sealed class RestoreComparison(
     private async Task RemoveLeftoversAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         const string why = "left by an interrupted drill";
-        var indices = client.IndexSettingsAsync(Prefix, cancellation);
-        var drillSnapshots = client.SnapshotHeadsAsync(goal.Name, "quorum-drill-*", cancellation).ToListAsync(cancellation).AsTask();
-        await Task.WhenAll(indices, drillSnapshots);
+        var (indices, drillSnapshots) = await Concurrently.BothAsync(
+            client.IndexSettingsAsync(Prefix, cancellation),
+            client.SnapshotHeadsAsync(goal.Name, "quorum-drill-*", cancellation).ToListAsync(cancellation).AsTask());
 
-        foreach (var leftover in await indices)
+        foreach (var leftover in indices)
         {
             progress.Report(new(leftover.Name, "removing", Detail: why));
             await client.DeleteIndexAsync(leftover.Name, cancellation);
         }
 
         // Keep a drill snapshot that includes the global state, because it may be the cluster's only full snapshot.
-        foreach (var leftover in (await drillSnapshots).Where(each => each.LacksGlobalState))
+        foreach (var leftover in drillSnapshots.Where(each => each.LacksGlobalState))
         {
             progress.Report(new(leftover.Snapshot, "removing", Detail: why));
             await client.DeleteSnapshotAsync(goal.Name, leftover.Snapshot, cancellation);
