@@ -209,7 +209,7 @@ internal sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     private bool FailsAtOnce(TaskLaunch launch, ITaskEvents events)
     {
         var troubles = _world.Find<Ec2.InjectedEc2Faults>();
-        var isImpaired = troubles?.ImpairedResources.Contains(launch.VolumeId) == true;
+        var isImpaired = HasImpairedVolume(launch);
         if (!isImpaired && !(launch.MemoryMiB < troubles?.NeededMemory.GetValueOrDefault(launch.Slot))) return false;
 
         _world.Queue.After(TimeSpan.Zero, () =>
@@ -220,6 +220,9 @@ internal sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         });
         return true;
     }
+
+    private bool HasImpairedVolume(TaskLaunch launch) =>
+        _world.Find<Ec2.InjectedEc2Faults>()?.ImpairedResources.Contains(launch.VolumeId) == true;
 
     // Instead of the image's own entry point. Only programs whose effect is known without running them.
     private void RunProgram(TaskLaunch launch, ITaskEvents events) => _world.Queue.After(TimeSpan.Zero, () =>
@@ -232,8 +235,8 @@ internal sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
             return;
         }
         events.Running(launch.TaskArn);
-        var isInUse = NodeAt(launch.Address) is not null;
-        events.Exited(launch.TaskArn, WipeTask.Matches(launch) ? WipeTask.Run(launch, isInUse, _world.UtcNow) : 0, null);
+        var canLockVolume = NodeAt(launch.Address) is null && !HasImpairedVolume(launch);
+        events.Exited(launch.TaskArn, WipeTask.Matches(launch) ? WipeTask.Run(launch, canLockVolume, _world.UtcNow) : 0, null);
     });
 
     // What the awslogs driver would deliver: a line per start, end and failure of a node.

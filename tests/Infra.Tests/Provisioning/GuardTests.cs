@@ -34,6 +34,19 @@ public sealed class GuardTests
         }
     }
 
+    [Theory]
+    [InlineData(OperationType.Update, true)]
+    [InlineData(OperationType.Delete, true)]
+    [InlineData(OperationType.Same, false)]
+    [InlineData(OperationType.Read, false)]
+    public void ChangesVolumes_AmongOtherSteps_DependsOnlyOnTheVolume(OperationType operation, bool expected)
+    {
+        PlannedStep route = new("urn::route", "aws:ec2/route:Route", OperationType.Update);
+        PlannedStep volume = new("urn::es-a1-data", "aws:ebs/volume:Volume", operation);
+
+        Assert.Equal(expected, DriftGuard.ChangesVolumes([route, volume]));
+    }
+
     [Fact]
     public void RequireNothingByHand_PlanChangesARole_NamesItAndThePersonsCommand()
     {
