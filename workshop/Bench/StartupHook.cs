@@ -8,6 +8,14 @@ internal static class StartupHook
 {
     public const string HookVariable = "DOTNET_STARTUP_HOOKS", FileVariable = "QUORUM_BENCH_COSTS";
 
+    private const int MinThreads = 100;
+
+    /// <summary>
+    /// A typical response time of AWS. The embedded AWS is so quick that a request often ends before the next of its batch begins, which
+    /// would count as two in a row.
+    /// </summary>
+    private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(50);
+
     private static int _open, _inARow, _all;
 
     public static void Initialize()
@@ -16,13 +24,16 @@ internal static class StartupHook
         var file = Environment.GetEnvironmentVariable(FileVariable)!;
         Environment.SetEnvironmentVariable(HookVariable, null);
 
+        // Each delayed response blocks a thread, and the next request must not wait for the pool to grow.
+        ThreadPool.SetMinThreads(MinThreads, MinThreads);
+
         AppDomain.CurrentDomain.ProcessExit += (_, _) => Save(file);
         ActivitySource.AddActivityListener(new()
         {
             ShouldListenTo = source => source.Name == "System.Net.Http",
             Sample = (ref _) => ActivitySamplingResult.PropagationData,
             ActivityStarted = _ => CountRequest(),
-            ActivityStopped = _ => Interlocked.Decrement(ref _open),
+            ActivityStopped = _ => DelayResponse(),
         });
     }
 
@@ -30,6 +41,12 @@ internal static class StartupHook
     {
         Interlocked.Increment(ref _all);
         if (Interlocked.Increment(ref _open) == 1) Interlocked.Increment(ref _inARow);
+    }
+
+    private static void DelayResponse()
+    {
+        Thread.Sleep(Latency);
+        Interlocked.Decrement(ref _open);
     }
 
     private static void Save(string file)
