@@ -35,17 +35,27 @@ internal sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Starts a snapshot; the list of snapshots tells when it ends. Never repeated, because a name can be used only once.
+    /// Starts a snapshot; the list of snapshots tells when it ends. After a request without a response, it also tells whether it began.
     /// </summary>
     /// <param name="indices">Null: everything.</param>
-    public Task CreateSnapshotAsync(
+    public async Task CreateSnapshotAsync(
         string repository, string snapshot, string? indices, CancellationToken cancellation, Dictionary<string, string?>? notes = null)
     {
         // Unless it may be partial, one shard without a primary keeps every index from being saved.
         var body = new JsonObject { ["include_global_state"] = indices is null, ["partial"] = true };
         if (indices is not null) body["indices"] = indices;
         if (notes is not null) body["metadata"] = new JsonObject { [NotesKey] = Object(notes) };
-        return StartAsync(HttpMethod.Put, repository, snapshot, "", body, cancellation);
+        try
+        {
+            await StartAsync(HttpMethod.Put, repository, snapshot, "", body, cancellation);
+        }
+        catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
+        {
+            // The request may never have arrived. If it did, Elasticsearch refuses the second one, because a name can be used only once.
+            await StartAsync(HttpMethod.Put, repository, snapshot, "", body, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
     }
 
     public Task DeleteSnapshotAsync(string repository, string snapshot, CancellationToken cancellation) =>
