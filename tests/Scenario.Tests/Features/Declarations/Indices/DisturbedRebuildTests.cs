@@ -1,3 +1,7 @@
+using System.Text.Json.Nodes;
+using Quorum.Base.Cluster;
+using Quorum.Base.Cluster.Slots;
+using Quorum.Base.Running;
 using Quorum.Features.Declarations.Indices;
 using Quorum.Scenarios.Features.Snapshots;
 
@@ -7,6 +11,7 @@ namespace Quorum.Scenarios.Features.Declarations.Indices;
 public sealed class DisturbedRebuildTests : IndexScenario
 {
     private const string Hidden = """{"settings":{"index.hidden":true}}""";
+    private const string FinalPipeline = "index.final_pipeline";
 
     [Theory]
     [InlineData("PUT", $"/{Second}/_settings", """{"index.hidden":false}""")]
@@ -52,6 +57,99 @@ public sealed class DisturbedRebuildTests : IndexScenario
         Assert.Equal((Second, "true"), (await HolderAsync(), await SettingAsync(Second, "index.blocks.write")));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("stamp")]
+    public async Task FinalPipeline_DoesNotRunOnTheCopiedDocuments_AndIsAsBeforeAfterwards(string? pipeline)
+    {
+        await Lab.SendAsync("PUT", "/_ingest/pipeline/stamp", """{"processors":[]}""");
+        await Lab.SendAsync("PUT", $"/{First}/_settings", new JsonObject { [FinalPipeline] = pipeline }.ToJsonString());
+        string? duringCopy = null;
+
+        var run = await RebuildAsync("POST /_reindex", async () => duringCopy = await SettingAsync(Second, FinalPipeline));
+
+        Assert.True(run.Succeeded, run.Output);
+        Assert.Equal(pipeline is null ? null : "_none", duringCopy);
+        Assert.Equal(pipeline, await SettingAsync(Second, FinalPipeline));
+    }
+
+    [Theory]
+    [InlineData($"GET /_cluster/health/{Second}", false)]
+    [InlineData("POST /_reindex", true)]
+    public async Task Target_ThatLacksAReplica_DoesNotGetTheAlias(string pausedCall, bool isCopied)
+    {
+        const string tooMany = """{"number_of_replicas":5}""";
+
+        var run = await RebuildAsync(pausedCall, () => Lab.SendAsync("PUT", $"/{Second}/_settings", tooMany));
+
+        AssertSays(run, $"{Second} lacks a shard copy");
+        Assert.Equal(isCopied, run.Output.Contains("rejects writes while it is copied", StringComparison.Ordinal));
+        Assert.Equal([First], await VersionsAsync());
+    }
+
+    [Fact]
+    public async Task Alias_ThatIsRemovedJustBeforeTheMove_DoesNotComeBack()
+    {
+        await Lab.SendAsync("POST", "/_aliases", AliasAction("add", "classics"));
+
+        var run = await RebuildAsync("POST /_aliases", () => Lab.SendAsync("POST", "/_aliases", AliasAction("remove", "classics")));
+
+        AssertSays(run, "its rebuild was undone");
+        Assert.Equal([First], await VersionsAsync());
+    }
+
+    [Fact]
+    public async Task Snapshot_ThatBeganBeforeTheTargetExisted_IsNotCancelled()
+    {
+        Lab.SetInfraOption("backupBucket", $"{BackedUpCluster.Bucket}@eu-west-3");
+        await Lab.MustAsync("Deploy");
+        await Lab.SetSnapshotDurationAsync(600);
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.BackupRepository}/earlier");
+        await Lab.SetSnapshotDurationAsync(1);
+
+        await Lab.MustAsync(await ChangeTypeAsync(Lab));
+
+        var snapshot = await Lab.GetAsync($"/_snapshot/{BackedUpCluster.BackupRepository}/earlier");
+        Assert.Equal("IN_PROGRESS", $"{snapshot["snapshots"]![0]!["state"]}");
+    }
+
+    [Fact]
+    public async Task Run_ThatLosesTheLock_LeavesTheRebuildToTheNewHolder()
+    {
+        var run = await RebuildAsync("POST /_reindex", async () =>
+        {
+            using var colleague = new StageContext(Lab.Settings, Lab.Clock);
+            await colleague.Store.AcquireAsync(new("a colleague", "colleague"), Lab.Clock.Now, TimeSpan.MinValue, Lab.Cancellation);
+            await Lab.Clock.Delay(RollPolicies.For(Lab.Settings).Lock.Expiry / 2, Lab.Cancellation);
+        });
+
+        AssertSays(run, "a colleague");
+        Assert.Equal([First, Second], await VersionsAsync());
+        Assert.Equal("true", await SettingAsync(First, "index.blocks.write"));
+    }
+
+    [Fact]
+    public async Task Snapshot_ThatFailsAfterTheMove_IsAdvisedBeforeTheOldIndexIsDeleted()
+    {
+        var run = await RebuildAsync("PUT /_snapshot/quorum/quorum-after-reindex", () => Lab.SendAsync("DELETE", "/_snapshot/quorum"));
+
+        AssertSays(run, "was rebuilt, but no snapshot has it yet");
+        Assert.Matches("(?s)first take a snapshot of the new index.*when you no longer need it", run.Output);
+        Assert.Equal(Second, await HolderAsync());
+    }
+
+    [Fact]
+    public async Task Rebuild_KilledAndThenLeftWithoutTheAlias_IsUndone()
+    {
+        await Lab.SendAsync("PUT", $"/{Second}", Hidden);
+        await Lab.SendAsync("POST", "/_aliases", AliasAction("remove", Alias));
+
+        var (said, record) = await EndInterruptedAsync();
+
+        Assert.Contains("was undone", said);
+        Assert.Equal(First, record.Index);
+    }
+
     /// <summary>The run was killed before it could record the target's UUID.</summary>
     [Theory]
     [InlineData(Hidden, false, true)]
@@ -75,11 +173,16 @@ public sealed class DisturbedRebuildTests : IndexScenario
             {"actions":[{"remove":{"index":"{{{First}}}","alias":"{{{Alias}}}"}},{"add":{"index":"{{{Second}}}","alias":"{{{Alias}}}"}}]}
             """);
 
-        await EndInterruptedAsync();
+        var (said, record) = await EndInterruptedAsync();
 
+        Assert.Contains("was finished", said);
+        Assert.Equal(Second, record.Index);
         Assert.Null(await SettingAsync(Second, "index.hidden"));
         Assert.Contains(await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository), name => name.Contains("after-reindex"));
     }
+
+    private static string AliasAction(string action, string alias) =>
+        $$$"""{"actions":[{"{{{action}}}":{"index":"{{{First}}}","alias":"{{{alias}}}"}}]}""";
 
     private async Task<LabRun> RebuildAsync(string pausedCall, Func<Task> meanwhile)
     {
@@ -90,10 +193,10 @@ public sealed class DisturbedRebuildTests : IndexScenario
         return await running;
     }
 
-    private async Task EndInterruptedAsync()
+    private async Task<(string Said, IndexRecord Record)> EndInterruptedAsync()
     {
         var client = await Lab.ClientAsync();
-        await Lab.OnClusterAsync(async (context, cluster) =>
+        var said = await Lab.OnClusterAsync(async (context, cluster) =>
         {
             var store = await IndexStore.OpenAsync(context, Lab.Cancellation);
             store.Indices[Alias] = store.Indices[Alias] with { Rebuild = new(First, Second, SetsBlock: true) };
@@ -103,5 +206,6 @@ public sealed class DisturbedRebuildTests : IndexScenario
 
         var saved = await Lab.OnClusterAsync((context, _) => IndexStore.OpenAsync(context, Lab.Cancellation));
         Assert.Null(saved.Indices[Alias].Rebuild);
+        return (string.Join('\n', said), saved.Indices[Alias]);
     }
 }

@@ -12,6 +12,8 @@ public sealed class KilledRebuildTests : IndexScenario
     [Fact]
     public async Task Deploy_AfterAKill_LiftsTheBlockFirst_EvenIfItIsThenRefused()
     {
+        Lab.Copy.Write("cluster/indices/films.yml", "settings: {number_of_shards: 1}");
+        await Lab.MustAsync("Deploy");
         var documents = await SearchAsync();
         await KillAsync(new() { DiesAfterWrite = Block }, await ChangeTypeAsync(Lab));
         AssertSays(await Lab.RunAsync("Status"), $"{First} rejects writes, because it has index.blocks.write");
