@@ -41,6 +41,10 @@ internal sealed partial class Lab
 
     public string VolumeFolderOf(string slot) => Path.Combine(Settings.LocalFolder, "volumes", slot);
 
+    /// <summary>Reads the ID that a simulated node keeps on its slot's volume.</summary>
+    public string NodeIdOf(string slot) =>
+        (string)JsonNode.Parse(File.ReadAllText(Path.Combine(VolumeFolderOf(slot), "quorum", "node.json")))!["NodeId"]!;
+
     public Task<T> OnClusterAsync<T>(Func<ProvisionedCluster, Task<T>> work) => OnClusterAsync((_, cluster) => work(cluster));
 
     /// <summary>Gives the existing cluster to a test of one of a command's parts. To run a command, type its command line.</summary>

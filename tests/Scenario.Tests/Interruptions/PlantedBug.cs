@@ -1,5 +1,6 @@
 using Quorum.Base.Clients.Aws;
 using Quorum.Base.Running.Unfinished;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Interruptions;
 
@@ -29,16 +30,8 @@ internal sealed record PlantedBug(string Situation, string ExpectedDifference, F
 
     private static async Task WithoutDeletionsAsync(Lab lab, Func<Task> recover)
     {
-        var originalTransport = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = cas => new SkippedDeletions { InnerHandler = originalTransport(cas) };
-        try
-        {
-            await recover();
-        }
-        finally
-        {
-            HttpTransport.TestOverride = originalTransport;
-        }
+        using var skipping = new AddedHandler(() => new SkippedDeletions());
+        await recover();
     }
 
     private sealed class SkippedDeletions : DelegatingHandler

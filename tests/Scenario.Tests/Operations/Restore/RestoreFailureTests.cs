@@ -6,6 +6,7 @@ using Quorum.Features.Snapshots.Unfinished;
 using Quorum.Foundation;
 using Quorum.Hosting.Runner;
 using Quorum.Operations.Restore;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Operations.Restore;
 
@@ -210,18 +211,10 @@ public sealed class RestoreFailureTests : LabScenario
     private async Task<string> ExpectRefusalAsync(params string[] rejectedCalls)
     {
         List<string> callsToReject = [];
-        var originalTransport = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = cas => new RejectingHandler(callsToReject) { InnerHandler = originalTransport(cas) };
-        try
-        {
-            var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(RepairCommand), new() { OnOutput = RejectOnceRepairing });
-            Assert.False(run.Succeeded, run.Output);
-            return run.Output;
-        }
-        finally
-        {
-            HttpTransport.TestOverride = originalTransport;
-        }
+        using var rejecting = new AddedHandler(() => new RejectingHandler(callsToReject));
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(RepairCommand), new() { OnOutput = RejectOnceRepairing });
+        Assert.False(run.Succeeded, run.Output);
+        return run.Output;
 
         void RejectOnceRepairing(string printed)
         {

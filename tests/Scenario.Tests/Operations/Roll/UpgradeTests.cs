@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Rollout.Observing;
 using Quorum.Scenarios.Operations.Restore;
@@ -75,8 +74,7 @@ public sealed class UpgradeTests : LabScenario
             var command = page.Take("./build.sh WipeSlot --profile prod --slot-to-wipe es-a1");
             Assert.Equal([.. command[..^1], slot], advisedCommands.Single(each => each[0] == "WipeSlot"));
             var running = await Lab.TasksAsync();
-            var nodeIdFile = Path.Combine(Lab.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
-            var oldNodeId = (string)JsonNode.Parse(File.ReadAllText(nodeIdFile))!["NodeId"]!;
+            var oldNodeId = Lab.NodeIdOf(slot);
 
             await Lab.InterruptAtAsync([.. command[..^1], slot], slot, "emptied");
             var wiped = await Lab.WipeAsync(slot);

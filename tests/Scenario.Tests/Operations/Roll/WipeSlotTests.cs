@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Quorum.Scenarios.Outages;
 using Quorum.Testing.Machine;
 
@@ -14,15 +13,15 @@ public sealed class WipeSlotTests : LabScenario
     [Fact]
     public async Task Wipe_OfAFrozenNode_StopsItAndEmptiesOnlyItsVolume()
     {
-        var (frozen, other) = (NodeIdOf(Slot), NodeIdOf("es-b1"));
+        var (frozen, other) = (Lab.NodeIdOf(Slot), Lab.NodeIdOf("es-b1"));
         await Lab.InjectFaultAsync(Slot, "pause");
         await Lab.UntilAsync(status => !Lab.Slot(status, Slot).InCluster);
 
         var wiped = await Lab.OutcomeOfAsync(Wipe);
 
         Assert.StartsWith("es-a1 was emptied and has joined", wiped.Summary);
-        Assert.NotEqual(frozen, NodeIdOf(Slot));
-        Assert.Equal(other, NodeIdOf("es-b1"));
+        Assert.NotEqual(frozen, Lab.NodeIdOf(Slot));
+        Assert.Equal(other, Lab.NodeIdOf("es-b1"));
         Assert.Equal(Lab.BookCount, (int)(await Lab.GetAsync($"/{Lab.Books}/_count"))["count"]!);
         Assert.Contains("volume es-a1-data (emptied)", (await Lab.MustAsync("History")).Output);
     }
@@ -42,18 +41,18 @@ public sealed class WipeSlotTests : LabScenario
     [InlineData(" --new-volume --dry-run")]
     public async Task Wipe_OfAShardsOnlyCopy_IsRefused(string options)
     {
-        var node = NodeIdOf(Slot);
+        var node = Lab.NodeIdOf(Slot);
         await Lab.SendAsync("PUT", "/notes", """{"settings":{"number_of_replicas":0,"routing.allocation.require._name":"es-a1"}}""");
         await StopSlotAsync();
 
         Assert.Matches("it may hold the only copy of .*notes", (await Lab.FailureOfAsync(Wipe + options)).Summary);
-        Assert.Equal(node, NodeIdOf(Slot));
+        Assert.Equal(node, Lab.NodeIdOf(Slot));
     }
 
     [Fact]
     public async Task Wipe_WhenAnotherNodeFailsAfterTheFirstCheck_KeepsTheData()
     {
-        var node = NodeIdOf(Slot);
+        var node = Lab.NodeIdOf(Slot);
         await StopSlotAsync();
         Task? failing = null;
         var hooks = new RunHooks { OnOutput = text => failing ??= text.Contains("stopping") ? Lab.InjectFaultAsync("es-b1", "cut") : null };
@@ -62,7 +61,7 @@ public sealed class WipeSlotTests : LabScenario
 
         await Assert.IsAssignableFrom<Task>(failing);
         Assert.StartsWith("es-a1 was not wiped", refused.Summary);
-        Assert.Equal(node, NodeIdOf(Slot));
+        Assert.Equal(node, Lab.NodeIdOf(Slot));
     }
 
     [Fact]
@@ -84,10 +83,10 @@ public sealed class WipeSlotTests : LabScenario
         Assert.False((await Lab.RunAsync(Wipe, interruptAt)).Succeeded);
         await Lab.StartSlotsAsync(Slot);
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
-        var node = NodeIdOf(Slot);
+        var node = Lab.NodeIdOf(Slot);
 
         Assert.Contains(summary, (await Lab.OutcomeOfAsync(Wipe)).Summary);
-        Assert.Equal(node, NodeIdOf(Slot));
+        Assert.Equal(node, Lab.NodeIdOf(Slot));
     }
 
     /// <summary>The roll has saved the stopped node's id, and would take a node with another id for a lost volume.</summary>
@@ -131,7 +130,4 @@ public sealed class WipeSlotTests : LabScenario
         await Lab.StopAsync(Slot);
         await Lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster == (slot.Name != Slot)));
     }
-
-    private string NodeIdOf(string slot) =>
-        (string)JsonNode.Parse(File.ReadAllText(Path.Combine(Lab.VolumeFolderOf(slot), "quorum", "node.json")))!["NodeId"]!;
 }

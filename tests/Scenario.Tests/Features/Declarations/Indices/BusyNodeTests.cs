@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Quorum.Base.Clients.Aws;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Features.Declarations.Indices;
 
@@ -58,21 +58,8 @@ public sealed class BusyNodeTests : IndexScenario
     private async Task<LabRun> RebuildAsync(Func<DelegatingHandler> nodes)
     {
         var rebuild = await ChangeTypeAsync(Lab);
-        var transport = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = authorities =>
-        {
-            var handler = nodes();
-            handler.InnerHandler = transport(authorities);
-            return handler;
-        };
-        try
-        {
-            return await Lab.RunAsync(rebuild);
-        }
-        finally
-        {
-            HttpTransport.TestOverride = transport;
-        }
+        using var handler = new AddedHandler(nodes);
+        return await Lab.RunAsync(rebuild);
     }
 
     /// <summary>Responds as a node does that could not store the result of a task.</summary>

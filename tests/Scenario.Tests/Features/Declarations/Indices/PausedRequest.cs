@@ -1,11 +1,11 @@
-using Quorum.Base.Clients.Aws;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Features.Declarations.Indices;
 
 /// <summary>Holds one request to Elasticsearch back, so that a test can act between two steps. Create it before the client.</summary>
 internal sealed class PausedRequest : IDisposable
 {
-    private readonly Func<string?, HttpMessageHandler> _transport = HttpTransport.TestOverride!;
+    private readonly AddedHandler _handler;
     private readonly TaskCompletionSource _reached = new(), _released = new();
     private readonly string _call;
 
@@ -13,7 +13,7 @@ internal sealed class PausedRequest : IDisposable
     public PausedRequest(string call)
     {
         _call = call;
-        HttpTransport.TestOverride = authorities => new Handler(this) { InnerHandler = _transport(authorities) };
+        _handler = new(() => new Handler(this));
     }
 
     /// <summary>Returns when the work has ended. It fails if the work never sends the request.</summary>
@@ -32,7 +32,7 @@ internal sealed class PausedRequest : IDisposable
         }
     }
 
-    public void Dispose() => HttpTransport.TestOverride = _transport;
+    public void Dispose() => _handler.Dispose();
 
     private sealed class Handler(PausedRequest pause) : DelegatingHandler
     {

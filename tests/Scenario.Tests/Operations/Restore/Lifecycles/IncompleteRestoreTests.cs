@@ -1,6 +1,6 @@
 using System.Net;
-using Quorum.Base.Clients.Aws;
 using Quorum.Scenarios.Features.Snapshots;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Scenarios.Operations.Restore.Lifecycles;
 
@@ -56,12 +56,11 @@ public sealed class IncompleteRestoreTests : LifecycleScenario
     public async Task FinalCheck_ThatCannotRun_FailsTheFinishedRestore()
     {
         await SnapshotAndDeleteAsync("bills-000001");
-        var originalTransport = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = cas => new AliasMembersRefusal { InnerHandler = originalTransport(cas) };
+        var refusing = new AddedHandler(() => new AliasMembersRefusal());
 
         var run = await Lab.RunAsync("RestoreData --restore-indices bills-000001");
 
-        HttpTransport.TestOverride = originalTransport;
+        refusing.Dispose();
         Assert.False(run.Succeeded, run.Output);
         Assert.Contains("could not check that all indices are there", run.Output);
         await RequireFinishedAsync("bills-000001");
