@@ -277,7 +277,9 @@ internal sealed partial class Rest
             if (repository.Snapshots.Exists(each => each.Name == name))
                 throw new RestError(
                     400,
-                    "invalid_snapshot_name_exception",
+                    call.Node.Version < new ElasticsearchVersion(8, 2, 0)
+                        ? "invalid_snapshot_name_exception"
+                        : "snapshot_name_already_in_use_exception",
                     $"[{repository.Name}:{name}] Invalid snapshot name [{name}], snapshot with the same name already exists");
             var taken = Take(model, files, state, repository, name, null, json);
             return taken is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;

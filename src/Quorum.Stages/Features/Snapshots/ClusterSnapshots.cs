@@ -144,10 +144,6 @@ internal sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoa
         {
             await client.CreateSnapshotAsync(goal.Name, name, indices, cancellation, notes);
         }
-        catch (ElasticsearchException e) when (e.Type == ElasticsearchException.TypeNoAnswer)
-        {
-            // The snapshot may or may not have started; following it tells.
-        }
         catch (ElasticsearchException e)
         {
             throw await NotTakenAsync(name, e, cancellation);

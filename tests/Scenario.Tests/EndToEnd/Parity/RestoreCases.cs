@@ -31,6 +31,7 @@ internal static class RestoreCases
             {"indices":"saved*","include_global_state":false,"metadata":{"why":"parity"}}
         PUT /_snapshot/saves/none?wait_for_completion=true&filter_path=*.indices,*.state
             {"indices":"-*","include_global_state":false}
+        PUT /_snapshot/saves/none {"indices":"-*","include_global_state":false}
         PUT /_snapshot/saves/missing {"indices":"saved-absent"}
         POST /saved/_rollover?filter_path=old_index,new_index
         POST /saved-000001/_rollover

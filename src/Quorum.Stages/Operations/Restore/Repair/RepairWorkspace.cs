@@ -46,15 +46,7 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
     /// </exception>
     public async Task SnapshotAsync(string snapshot, string source, int missingShardCount, CancellationToken cancellation)
     {
-        try
-        {
-            await context.Client.CreateSnapshotAsync(RepairContext.Repository, snapshot, source, cancellation);
-        }
-        catch (ElasticsearchException failure) when (failure.Type == ElasticsearchException.TypeNoAnswer)
-        {
-            // The request got no response. The polling that follows finds out whether the snapshot has started.
-        }
-
+        await context.Client.CreateSnapshotAsync(RepairContext.Repository, snapshot, source, cancellation);
         var result =
             await new SnapshotWatch(context.Client, context.Clock, context.Progress)
                 .WaitForEndAsync(RepairContext.Repository, snapshot, cancellation);

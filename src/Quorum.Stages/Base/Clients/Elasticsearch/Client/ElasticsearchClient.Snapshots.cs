@@ -34,9 +34,7 @@ internal sealed partial class ElasticsearchClient
         return [.. wire.Nodes.Values.Select(node => node.Name).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>
-    /// Starts a snapshot; the list of snapshots tells when it ends. After a request without a response, it also tells whether it began.
-    /// </summary>
+    /// <summary>Starts a snapshot, and does not wait for its end.</summary>
     /// <param name="indices">Null: everything.</param>
     public async Task CreateSnapshotAsync(
         string repository, string snapshot, string? indices, CancellationToken cancellation, Dictionary<string, string?>? notes = null)
@@ -45,27 +43,37 @@ internal sealed partial class ElasticsearchClient
         var body = new JsonObject { ["include_global_state"] = indices is null, ["partial"] = true };
         if (indices is not null) body["indices"] = indices;
         if (notes is not null) body["metadata"] = new JsonObject { [NotesKey] = Object(notes) };
+        var call = StartCall(HttpMethod.Put, repository, snapshot, "", body);
         try
         {
-            await StartAsync(HttpMethod.Put, repository, snapshot, "", body, cancellation);
+            await _transport.SendAsync(call, cancellation);
         }
         catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
         {
-            // The request may never have arrived. If it did, Elasticsearch refuses the second one, because a name can be used only once.
-            await StartAsync(HttpMethod.Put, repository, snapshot, "", body, cancellation)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
+            await RepeatSnapshotRequestAsync(call, cancellation);
+        }
+    }
+
+    /// <summary>Sends a request again that may never have arrived. That is safe, because a snapshot's name can be used only once.</summary>
+    private async Task RepeatSnapshotRequestAsync(ElasticsearchCall call, CancellationToken cancellation)
+    {
+        try
+        {
+            await _transport.SendAsync(call with { MayRepeat = true }, cancellation);
+        }
+        catch (ElasticsearchException refused) when (refused.Reason.Contains("snapshot with the same name", StringComparison.Ordinal))
+        {
+            // An earlier request has arrived. Only the reason shows that, because version 7 has one error type for all unusable names.
         }
     }
 
     public Task DeleteSnapshotAsync(string repository, string snapshot, CancellationToken cancellation) =>
         DeleteAsync($"/_snapshot/{Escape(repository)}/{Escape(snapshot)}", cancellation, RepositoryTime);
 
-    private Task StartAsync(
-        HttpMethod method, string repository, string snapshot, string what, JsonObject body, CancellationToken cancellation)
+    private static ElasticsearchCall StartCall(HttpMethod method, string repository, string snapshot, string what, JsonObject body)
     {
         var path = $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}{what}?wait_for_completion=false";
-        return _transport.SendAsync(new(method, path, MayRepeat: false) { Body = Json(body), Waits = RepositoryTime }, cancellation);
+        return new(method, path, MayRepeat: false) { Body = Json(body), Waits = RepositoryTime };
     }
 
     /// <returns><c>RUNNING</c>, <c>STOPPING</c>, <c>STOPPED</c>; null when there is no snapshot lifecycle management.</returns>
