@@ -4,7 +4,7 @@ namespace Quorum.Scenarios.EndToEnd;
 internal static class MigrationEndToEnd
 {
     public static readonly EndToEndTest EndToEndCase =
-        new("own-migration", "a team's target creates an index and an alias, directly and through the tunnel", RunAsync);
+        new("own-migration", "a team's target writes documents, directly and through the tunnel", RunAsync);
 
     private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
@@ -15,10 +15,11 @@ internal static class MigrationEndToEnd
 
         foreach (var route in (string[][])[[], throughTheTunnel])
         {
-            Assert.Matches("Migrate +Done .* created: products-1", await build.RunAsync(["Migrate", .. route]));
-            Assert.Contains("products-1", await lab.SendAsync("GET", "/products/_alias"));
-            Assert.DoesNotContain("created", await build.RunAsync(["Migrate", .. route]));
-            await lab.SendAsync("DELETE", "/products-1");
+            Assert.Matches("Migrate +Done .* countries: 2", await build.RunAsync(["Migrate", .. route]));
+            Assert.Contains("Japan", await lab.SendAsync("GET", "/countries/_doc/jp"));
+            await build.RunAsync(["Migrate", .. route]);
+            Assert.Equal(2, (int)(await lab.GetAsync("/countries/_doc/jp"))["_version"]!);
+            await lab.SendAsync("DELETE", "/countries");
         }
 
         Assert.Equal(commandsBefore, await TunnelTests.CountCommandsAsync(lab));
