@@ -38,7 +38,7 @@ public sealed class LostSnapshotRequestTests : LabScenario
         Assert.Contains("repository_exception", run.Output);
     }
 
-    /// <summary>The names of a repair's snapshots are fixed, and an older snapshot must not pass for the new one.</summary>
+    /// <summary>A name in use counts as success only after a request that got no response.</summary>
     [Fact]
     public async Task Name_ThatIsInUseBeforeTheFirstRequest_IsRefused()
     {

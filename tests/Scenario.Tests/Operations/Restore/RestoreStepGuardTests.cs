@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Quorum.Base.Clients.Aws;
 using Quorum.Base.Clients.Elasticsearch;
 using Quorum.Base.Clients.Elasticsearch.Client;
 using Quorum.Base.Cluster;
@@ -130,7 +129,6 @@ public sealed class RestoreStepGuardTests : GuardScenario
     public async Task Restore_ThatLosesKibanasToken_IsRefusedOnlyThroughRunCommand()
     {
         await SaveAsOldClusterAsync();
-        var originalTransport = HttpTransport.TestOverride!;
         var foreignRequest = SecurityRequest with { From = "old/" };
         var target = await RestoreSite.ReadAsync(await Lab.ClientAsync(), Lab.Cancellation);
 
@@ -143,8 +141,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
 
         async Task PreviewAsync(RestoreRequest request, bool usesRunCommand, bool hasKibana)
         {
-            // The lab removes the override when it ends.
-            HttpTransport.TestOverride = usesRunCommand ? ca => new FakeRunCommandHandler(originalTransport(ca)) : originalTransport;
+            using var runCommand = usesRunCommand ? new AddedHandler(() => new FakeRunCommandHandler()) : null;
             var session = await ConnectAsync(request, hasKibana);
             await new StateRestore(session).PreviewAsync(new(request, SnapshotOf(RestoreRequest.Security), target));
         }
@@ -265,7 +262,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
         return await RestoreSession.ConnectAsync(NewRun(), cluster, request);
     }
 
-    private sealed class FakeRunCommandHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
+    private sealed class FakeRunCommandHandler : DelegatingHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {

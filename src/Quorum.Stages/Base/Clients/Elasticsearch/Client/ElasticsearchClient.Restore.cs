@@ -104,7 +104,7 @@ internal sealed partial class ElasticsearchClient
         if (ignored.Length > 0) body["ignore_index_settings"] = JsonSerializer.SerializeToNode(ignored);
         if (order.Settings is not null) body["index_settings"] = order.Settings.DeepClone();
 
-        return _transport.SendAsync(StartCall(HttpMethod.Post, repository, snapshot, "/_restore", body), cancellation);
+        return SendRestoreAsync(repository, snapshot, body, cancellation);
     }
 
     /// <param name="names">Any number of indices and data streams.</param>

@@ -97,7 +97,7 @@ internal sealed partial class ElasticsearchClient
             ["index_settings"] = restoreRequest.Settings.DeepClone(),
             ["ignore_index_settings"] = JsonSerializer.SerializeToNode(restoreRequest.IgnoredSettings),
         };
-        return _transport.SendAsync(StartCall(HttpMethod.Post, repository, snapshot, "/_restore", body), cancellation);
+        return SendRestoreAsync(repository, snapshot, body, cancellation);
     }
 
     /// <summary>Refreshes a red index. The timeout is long because Elasticsearch waits a minute for a missing primary.</summary>

@@ -72,7 +72,7 @@ internal sealed partial class ElasticsearchClient
     {
         try
         {
-            var path = $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}?sort=start_time&from_sort_value={sinceMillis}";
+            var path = $"{SnapshotPath(repository, snapshot)}?sort=start_time&from_sort_value={sinceMillis}";
             var page = Parse<WireSnapshotPage<WireSnapshot>>(await ListSummariesAsync(path, cancellation));
             return page.Snapshots is [_, ..] ? "the repository failed for a moment" : null;
         }
@@ -89,7 +89,7 @@ internal sealed partial class ElasticsearchClient
     {
         if (snapshot is null) return await ContentsOfAsync(repository, AllSnapshots, cancellation).Reverse().ToListAsync(cancellation);
 
-        var path = $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}?index_details=true";
+        var path = $"{SnapshotPath(repository, snapshot)}?index_details=true";
         return (await GetAsync<WireSnapshotPage<SnapshotContent>>(path, cancellation, RepositoryTime)).Snapshots ?? [];
     }
 
@@ -116,7 +116,7 @@ internal sealed partial class ElasticsearchClient
     private async IAsyncEnumerable<T> NewestFirstAsync<T>(
         string repository, string names, bool withIndices, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var basePath = $"/_snapshot/{Escape(repository)}/{Escape(names)}?ignore_unavailable=true&sort=start_time&order=desc";
+        var basePath = $"{SnapshotPath(repository, names)}?ignore_unavailable=true&sort=start_time&order=desc";
         var (size, after) = (withIndices ? InitialContentPageSize : InitialSummaryPageSize, "");
         while (true)
         {

@@ -43,7 +43,7 @@ internal sealed partial class ElasticsearchClient
         var body = new JsonObject { ["include_global_state"] = indices is null, ["partial"] = true };
         if (indices is not null) body["indices"] = indices;
         if (notes is not null) body["metadata"] = new JsonObject { [NotesKey] = Object(notes) };
-        var call = StartCall(HttpMethod.Put, repository, snapshot, "", body);
+        var call = StartCall(HttpMethod.Put, SnapshotPath(repository, snapshot), body);
         try
         {
             await _transport.SendAsync(call, cancellation);
@@ -68,13 +68,15 @@ internal sealed partial class ElasticsearchClient
     }
 
     public Task DeleteSnapshotAsync(string repository, string snapshot, CancellationToken cancellation) =>
-        DeleteAsync($"/_snapshot/{Escape(repository)}/{Escape(snapshot)}", cancellation, RepositoryTime);
+        DeleteAsync(SnapshotPath(repository, snapshot), cancellation, RepositoryTime);
 
-    private static ElasticsearchCall StartCall(HttpMethod method, string repository, string snapshot, string what, JsonObject body)
-    {
-        var path = $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}{what}?wait_for_completion=false";
-        return new(method, path, MayRepeat: false) { Body = Json(body), Waits = RepositoryTime };
-    }
+    private Task SendRestoreAsync(string repository, string snapshot, JsonObject body, CancellationToken cancellation) =>
+        _transport.SendAsync(StartCall(HttpMethod.Post, $"{SnapshotPath(repository, snapshot)}/_restore", body), cancellation);
+
+    private static ElasticsearchCall StartCall(HttpMethod method, string path, JsonObject body) =>
+        new(method, $"{path}?wait_for_completion=false", MayRepeat: false) { Body = Json(body), Waits = RepositoryTime };
+
+    private static string SnapshotPath(string repository, string snapshot) => $"/_snapshot/{Escape(repository)}/{Escape(snapshot)}";
 
     /// <returns><c>RUNNING</c>, <c>STOPPING</c>, <c>STOPPED</c>; null when there is no snapshot lifecycle management.</returns>
     public async Task<string?> SlmStatusAsync(CancellationToken cancellation) =>
