@@ -138,15 +138,18 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
             <Account>{Account}</Account><Arn>arn:aws:iam::{Account}:user/job</Arn>
             </GetCallerIdentityResult></GetCallerIdentityResponse>
             """;
-        var errorType = $"{call.Request.Headers["X-Amz-Target"]}".Split('.')[^1] switch
+        var action = $"{call.Request.Headers["X-Amz-Target"]}".Split('.')[^1];
+        if (action == "") return call.Response.WriteAsync(caller);
+
+        // Unlike GetParameter, this call succeeds for names that do not exist.
+        if (action == "GetParameters") return call.Response.WriteAsync("""{ "Parameters": [] }""");
+
+        var errorType = action switch
         {
-            "" => null,
             "GetParameter" => "ParameterNotFound",
             "DescribeImages" or "DescribeRepositories" => "RepositoryNotFoundException",
             _ => "ClusterNotFoundException",
         };
-        if (errorType is null) return call.Response.WriteAsync(caller);
-
         call.Response.StatusCode = StatusCodes.Status400BadRequest;
         return call.Response.WriteAsync($$"""{ "__type": "{{errorType}}" }""");
     }
