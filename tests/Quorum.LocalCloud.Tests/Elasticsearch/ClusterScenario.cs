@@ -70,7 +70,7 @@ public sealed class ClusterScenario(INodeController nodes) : NodeScenario(nodes)
         await StopAsync(other);
         Say("node stopped", $"{await HealthAsync()}; {await ShardsAsync()}; voters {await VotersAsync(3)}");
         Say("in-sync before a write", await InSyncAsync());
-        foreach (var n in Enumerable.Range(1, 8)) await PutAsync($"books/_doc/w{n}", """{"n":4}""");
+        await WriteToEachShardAsync();
         Say("in-sync after writes", await InSyncAsync());
         Say("three copies wanted", Outcome(await PutAsync("books/_doc/q?wait_for_active_shards=3&timeout=1s", "{}")));
         Say("two copies wanted", Outcome(await PutAsync("books/_doc/q?wait_for_active_shards=2&timeout=1s", "{}")));
@@ -106,7 +106,10 @@ public sealed class ClusterScenario(INodeController nodes) : NodeScenario(nodes)
     {
         Say("one replica", Outcome(await PutAsync("books/_settings", """{"index.number_of_replicas":1}""")));
         await GreenAsync();
-        Say("one replica green", $"{await HealthAsync()}; in-sync {await InSyncAsync()}");
+
+        // Without a write, real nodes keep a removed copy in the in-sync set for a time that varies.
+        await WriteToEachShardAsync();
+        Say("one replica green", $"{await HealthAsync()}; in-sync after writes {await InSyncAsync()}");
         Say("two replicas", Outcome(await PutAsync("books/_settings", """{"index.number_of_replicas":2}""")));
         await GreenAsync();
         Say("two replicas green", $"{await HealthAsync()}; in-sync {await InSyncAsync()}; every copy {await EveryCopyAsync("w1")}");
@@ -115,6 +118,11 @@ public sealed class ClusterScenario(INodeController nodes) : NodeScenario(nodes)
         Say("more copies than zones", $"{await HealthAsync()}; {await DecidersAsync()}");
         await PutAsync("books/_settings", """{"index.number_of_replicas":2}""");
         await GreenAsync();
+    }
+
+    private async Task WriteToEachShardAsync()
+    {
+        foreach (var n in Enumerable.Range(1, 8)) await PutAsync($"books/_doc/w{n}", """{"n":4}""");
     }
 
     private async Task HandOverAsync()

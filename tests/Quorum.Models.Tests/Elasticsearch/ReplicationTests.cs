@@ -26,6 +26,20 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    public void Replica_ThatIsRemoved_StaysInSyncUntilTheNextWrite()
+    {
+        var scene = Scene.Formed();
+        var index = scene.Index(replicas: 2);
+
+        scene.Model.PutIndexSettings(scene.Any(), index, new Dictionary<string, string?> { ["index.number_of_replicas"] = "1" });
+        scene.Run(3);
+        Assert.Equal(3, index.Shards[0].InSync.Count);
+
+        scene.Write(index, "1");
+        Assert.Equal(2, index.Shards[0].InSync.Count);
+    }
+
+    [Fact]
     public void Search_SeesAWriteOnlyAfterRefresh()
     {
         var scene = Scene.Formed();
