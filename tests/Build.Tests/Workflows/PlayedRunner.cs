@@ -82,8 +82,8 @@ internal sealed partial class PlayedRunner(
         // The build then prints each of its steps, so that a cancel can meet any of them.
         if (CancelAt is not null) all["QUORUM_PROGRESS"] = "all";
         foreach (var (name, value) in variables) all[name] = value?.ToString() ?? "";
-        // This script would clone the repository and compile it, and a played job compiles nothing.
-        if (command == ".github/scripts/other-machine.sh") command = $"test -x {command}";
+        // These scripts would compile a clone and download a system as root, and a played job compiles and installs nothing.
+        if (command is ".github/scripts/other-machine.sh" or ".github/scripts/install-boot-disk.sh") command = $"test -x {command}";
         string[] arguments = ["-e", _folder.Write("step.sh", command)];
         var start = ProcessRun.Start("/bin/bash", Path.GetFullPath(folder, Workspace), arguments, all);
         Task? cancelling = null;
