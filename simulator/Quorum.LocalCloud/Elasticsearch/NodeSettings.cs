@@ -123,7 +123,9 @@ internal static partial class NodeSettings
     internal static bool Knows(ElasticsearchVersion version, string name)
     {
         var known = KnownSettings.For(version.Major, version.Minor);
-        return known.Contains(name) || (known.Version != new System.Version(version.Major, version.Minor) && known.IsPlausible(name));
+        return known.Contains(name) || (known.Version != new System.Version(version.Major, version.Minor) && IsPlausible());
+
+        bool IsPlausible() => known.KnowsFirstSegmentOf(name) && !known.ExistedInOlderVersion(name) && !known.IsMisspelt(name);
     }
 
     private static string? SettingName(string key) =>

@@ -10,6 +10,9 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // Indices and their settings.
 internal sealed partial class Rest
 {
+    /// <summary>The core index settings. Most settings of x-pack and the bundled modules are not included.</summary>
+    private static readonly Vocabulary CoreIndexSettings = new(KnownSettings.Load("index"));
+
     private const string CreationDate = "index.creation_date", ProvidedName = "index.provided_name";
 
     private static readonly string[] ModelledIndexSettings =
@@ -197,7 +200,7 @@ internal sealed partial class Rest
         if (IsUnknownSetting(call, key)) throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
         if (!Matches(ModelledIndexSettings, key))
             call.StoresOnly(Matches(["index.analysis.*"], key) ? "index.analysis" : $"the setting {key}");
-        if (changedIndex is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Contains(key)
+        if (changedIndex is { Outline.IsClosed: false } && CoreIndexSettings.Contains(key)
             && !Vocabulary.DynamicSettings.Contains(key))
             throw RestError.Argument(
                 $"Can't update non dynamic settings [[{key}]] for open indices [[{changedIndex.Name}/{changedIndex.Uuid}]]");

@@ -19,10 +19,15 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     /// <summary>A standard SSM parameter holds this many bytes.</summary>
     public const int MaxBytes = 4096;
 
+    /// <summary>How long SSM gets to show another run's writes. After that, a run accepts what SSM returns.</summary>
+    public static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(5);
+
     /// <summary>AWS's clock. With a client that a team has created itself, it is this machine's clock.</summary>
     public AwsTime Time => (ssm as IHasAwsTime)?.Time ?? new(SystemClock.Instance);
 
     public static bool Fits(string text) => Encoding.UTF8.GetByteCount(text) <= MaxBytes;
+
+    public static Wait WaitForOtherRuns(IClock clock) => new("SSM to show another run's changes", MaxLag, MaxLag / 5, clock);
 
     /// <returns>Null for a record that is absent or damaged.</returns>
     public static T? Parse<T>(string? text, JsonSerializerOptions format)

@@ -15,6 +15,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     private readonly DeploymentRecords _records = new(records);
     private readonly List<Manifest> _manifests = [];
 
+    /// <summary>True once the history has stayed damaged for a whole wait, which a run then does not repeat for each read.</summary>
+    private bool _hasFoundDamage;
+
     /// <summary>This run's entry in the history. It is null until the run has recorded a step.</summary>
     public HistoryEntry? Entry { get; private set; }
 
@@ -38,11 +41,14 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     /// <inheritdoc cref="ReadAsync"/>
     public async Task<DeploymentRecord> ReadRecordAsync(CancellationToken cancellation)
     {
-        var record = (await ReadStoredAsync(cancellation)).Record;
-        if (record.History.Damage is null) return record;
+        // This read takes no lock, so the history appears damaged while SSM shows only a part of another run's write.
+        await foreach (var _ in RecordStore.WaitForOtherRuns(clock).PollsAsync(cancellation))
+        {
+            var record = (await ReadStoredAsync(cancellation)).Record;
+            if (record.History.Damage is null || _hasFoundDamage) return record;
+        }
 
-        // This read takes no lock, so a concurrent write by another run can make the history appear damaged. Read it once more.
-        aws.Facts.Discard();
+        _hasFoundDamage = true;
         return (await ReadStoredAsync(cancellation)).Record;
     }
 

@@ -9,9 +9,6 @@ namespace Quorum.Base.Cluster.Records;
 /// <summary>Holds the cluster lock for a run. Calls can be nested, and only the outermost call acquires and releases the lock.</summary>
 internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 {
-    /// <summary>How long SSM gets to show the previous holder's last writes. After that, the run accepts what SSM returns.</summary>
-    private static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(5);
-
     private readonly LockOwner _owner = new(
         $"{OwnerName} on {Environment.MachineName} (process {Environment.ProcessId})", $"{Guid.NewGuid():n}");
 
@@ -106,14 +103,13 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private async Task AwaitHandoverAsync(DateTimeOffset? formerHolderEndedAt)
     {
         var mayBeStale = !context.Settings.OnThisMachine || LocalMachine.Current.HasStaleReads;
-        var isRecent = context.PlainClock.Now - formerHolderEndedAt < HandoverDelay;
+        var isRecent = context.PlainClock.Now - formerHolderEndedAt < RecordStore.MaxLag;
         if (!mayBeStale || !isRecent) return;
 
-        context.Say($"The previous run has just ended. Waiting {Durations.Text(HandoverDelay)}, so that SSM shows its last changes.");
+        context.Say($"The previous run has just ended. Waiting {Durations.Text(RecordStore.MaxLag)}, so that SSM shows its last changes.");
 
         // The wait cannot be cancelled, because the caller could not release the lock yet.
-        var wait = new Wait("SSM to show the previous run's changes", HandoverDelay, HandoverDelay / 5, context.PlainClock);
-        await wait.PollsAsync(CancellationToken.None).LastAsync();
+        await RecordStore.WaitForOtherRuns(context.PlainClock).PollsAsync(CancellationToken.None).LastAsync();
     }
 
     private async Task<Action?> GetLeaseCheckAsync()

@@ -17,7 +17,6 @@ internal sealed record StoredIndices(SortedDictionary<string, IndexRecord> Indic
 /// </summary>
 internal sealed class IndexStore(RecordStore records, ChunkPointer? pointer, StoredIndices content)
 {
-    private ChunkPointer? _pointer = pointer;
     private string _saved = HistoryStore.TextOf(content);
 
     public IDictionary<string, IndexRecord> Indices => content.Indices;
@@ -32,11 +31,16 @@ internal sealed class IndexStore(RecordStore records, ChunkPointer? pointer, Sto
     public static async Task<IndexStore> OpenAsync(StageContext context, CancellationToken cancellation)
     {
         var records = context.Records;
-        if (await records.ReadAsync(RecordName.Indices, cancellation) is not { } text) return new(records, null, new([], []));
 
-        var pointer = RecordStore.Parse<ChunkPointer>(text, HistoryStore.Format);
-        if (pointer is not null && await ChunksOf(records).ReadAsync(pointer, cancellation) is { } content)
-            return new(records, pointer, content);
+        // Without the lock, the pointer and its copy disagree while SSM shows only a part of another run's write.
+        await foreach (var _ in RecordStore.WaitForOtherRuns(context.Clock).PollsAsync(cancellation))
+        {
+            if (await records.ReadAsync(RecordName.Indices, cancellation) is not { } text) return new(records, null, new([], []));
+
+            var pointer = RecordStore.Parse<ChunkPointer>(text, HistoryStore.Format);
+            if (pointer is not null && await ChunksOf(records).ReadAsync(pointer, cancellation) is { } content)
+                return new(records, pointer, content);
+        }
 
         var parameter = records.ParameterOf(RecordName.Indices);
         throw new StageException(
@@ -51,9 +55,9 @@ internal sealed class IndexStore(RecordStore records, ChunkPointer? pointer, Sto
         var text = HistoryStore.TextOf(content);
         if (text == _saved) return;
 
-        var written = await ChunksOf(records).WriteAsync(content, _pointer, CancellationToken.None);
+        var written = await ChunksOf(records).WriteAsync(content, pointer, CancellationToken.None);
         await records.WriteAsync(RecordName.Indices, HistoryStore.TextOf(written), CancellationToken.None);
-        (_pointer, _saved) = (written, text);
+        (pointer, _saved) = (written, text);
     }
 
     /// <summary>Records that a restore or a move is about to delete these indices, so that nobody takes that for a loss.</summary>

@@ -13,9 +13,6 @@ internal sealed class Vocabulary(params string[] lists)
 {
     private const int MaxTypingMistakes = 2;
 
-    /// <summary>The core index settings. Most settings of x-pack and the bundled modules are not included.</summary>
-    public static readonly Vocabulary CoreIndexSettings = new(KnownSettings.Load("index"));
-
     public static readonly Vocabulary IndexSettings = new(
     [
         .. KnownSettings.Load("index"),

@@ -47,12 +47,7 @@ internal sealed class KnownSettings(string version)
     /// </summary>
     public bool MatchesOnlyModulePattern(string name) => Contains(name) && !Matches(_names, name);
 
-    /// <summary>
-    /// Returns true if an unknown setting could be valid in another version: its first segment is known, and it is neither a removed
-    /// setting nor a misspelling.
-    /// </summary>
-    public bool IsPlausible(string name) =>
-        _names.Any(known => FirstSegment(known) == FirstSegment(name)) && !ExistedInOlderVersion(name) && !IsMisspelt(name);
+    public bool KnowsFirstSegmentOf(string name) => _names.Any(known => FirstSegment(known) == FirstSegment(name));
 
     /// <summary>Returns true if a setting that this version does not know existed in an older version.</summary>
     public bool ExistedInOlderVersion(string name) => Lists.Any(older => older.Version < Version && older.Contains(name));

@@ -3,6 +3,7 @@ using Quorum.Base.Cluster.Deployments;
 using Quorum.Base.Running;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Ssm;
+using Quorum.Scenarios.Base.Clients.Aws.Consistency;
 using Quorum.Scenarios.Operations.Rollback;
 
 namespace Quorum.Scenarios.Base.Cluster.Deployments;
@@ -41,6 +42,17 @@ public sealed class DamagedHistoryTests : IncidentScenario
 
         Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
         Assert.Contains("rollback of deployment 4", await OutputOfAsync("History"));
+    }
+
+    [Fact]
+    public async Task History_WhoseCopiesSsmShowsLate_IsNotCalledDamaged()
+    {
+        var expected = await OutputOfAsync("History");
+        var stale = StaleSsm.Begin(Lab, StaleSsm.Lag);
+        Lab.World.Do(() => ParametersOf(RecordName.History).ForEach(copy => stale.RecordChange(copy.Name, previousState: null)));
+
+        Assert.Equal(expected, await OutputOfAsync("History"));
+        Assert.NotEqual(0, stale.Count);
     }
 
     [Fact]
@@ -107,7 +119,9 @@ public sealed class DamagedHistoryTests : IncidentScenario
     private void CorruptParameter(string record)
     {
         var parameters = Lab.World.Get<ParameterStore>();
-        foreach (var parameter in parameters.All.Where(each => $"{each.Name}/".Contains($"{record}/")).ToList())
-            Lab.World.Do(() => parameters.Put(parameter with { Kept = parameter.Kept[1..] }));
+        foreach (var parameter in ParametersOf(record)) Lab.World.Do(() => parameters.Put(parameter with { Kept = parameter.Kept[1..] }));
     }
+
+    private List<Parameter> ParametersOf(string record) =>
+        [.. Lab.World.Get<ParameterStore>().All.Where(each => $"{each.Name}/".Contains($"{record}/"))];
 }
