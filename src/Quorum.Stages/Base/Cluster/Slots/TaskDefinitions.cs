@@ -14,13 +14,15 @@ internal sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
     /// <returns>ARN of the matching revision, or null when there is none.</returns>
     public async Task<string?> FindAsync(RegisterTaskDefinitionRequest wanted, string? current, CancellationToken cancellation)
     {
-        var content = TaskDefinitionContent.Of(wanted);
         // Check the service's current revision first: after a rollback, the family's newest revision is the one that failed.
         foreach (var candidate in new[] { current, wanted.Family }.OfType<string>())
         {
-            var found = await cluster.FreshDefinitionAsync(candidate, cancellation);
-            if (found is not null && found.Status?.Value == TaskDefinitionStatus.ACTIVE.Value && TaskDefinitionContent.Of(found) == content)
-                return found.TaskDefinitionArn;
+            var found = await cluster.DefinitionAsync(candidate, cancellation);
+            if (found is null || TaskDefinitionContent.Of(found) != TaskDefinitionContent.Of(wanted)) continue;
+
+            // A revision may come from the reader's cache, with an outdated status. A family never does.
+            var fresh = candidate == current ? await cluster.FreshDefinitionAsync(candidate, cancellation) : found;
+            if (fresh?.Status?.Value == TaskDefinitionStatus.ACTIVE.Value) return found.TaskDefinitionArn;
         }
         return null;
     }
