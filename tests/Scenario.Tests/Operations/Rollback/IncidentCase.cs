@@ -263,8 +263,9 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
             lab.Set("SlotInstanceType", type);
 
             // The large heap does not fit the small type, so a move to that type must lower it.
-            if (type == "r6i.xlarge" && !OneIn(3)) _heaps.WriteFile(heapMiB: 14336);
-            else if (_heaps.HasFile) _heaps.WriteFile(heapMiB: 2048);
+            // Each size is new, because Deploy rightly refuses a file that was once rolled back.
+            if (type == "r6i.xlarge" && !OneIn(3)) _heaps.WriteFile(heapMiB: 14336 - _changeCount);
+            else if (_heaps.HasFile) _heaps.WriteFile(heapMiB: 2048 - _changeCount);
             return type;
         }
 
