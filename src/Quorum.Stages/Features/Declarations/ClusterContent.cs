@@ -133,11 +133,10 @@ internal sealed partial class ClusterContent
 
         async Task<bool> ManagesAnythingAsync()
         {
-            await settings;
-            if (content.AppliedRecords.Count > 0) return true;
-
-            content.Add(Kind.User, await client.DefinitionsAsync(Kind.User.Api, cancellation));
-            return content.DeclaredLogins.Any();
+            var users = client.DefinitionsAsync(Kind.User.Api, cancellation);
+            await Task.WhenAll(settings, users);
+            content.Add(Kind.User, await users);
+            return content.AppliedRecords.Count > 0 || content.DeclaredLogins.Any();
         }
     }
 

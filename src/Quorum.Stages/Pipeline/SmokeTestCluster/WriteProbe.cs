@@ -9,12 +9,15 @@ using Quorum.Operations.Roll.Proof;
 namespace Quorum.Pipeline.SmokeTestCluster;
 
 /// <summary>
-/// Writes to an index of its own with a replica in another zone, reads every copy, searches, deletes, and finally removes the index.
+/// Writes to an index of its own with a replica in another zone, deletes, reads every copy, searches, and finally removes the index.
 /// </summary>
 internal sealed class WriteProbe(ElasticsearchClient client, IClock clock)
 {
     public const string IndexPrefix = "quorum-smoke-";
     private const int Documents = 20;
+
+    /// <summary>One more document is deleted before the copies are read, so that one read checks the writes and the deletion.</summary>
+    private const string DeletedId = "deleted";
 
     /// <summary>An older index belongs to a killed probe. A younger one may belong to a probe that still runs elsewhere.</summary>
     private static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);
@@ -55,14 +58,15 @@ internal sealed class WriteProbe(ElasticsearchClient client, IClock clock)
             .ToDictionary(n => $"doc-{n}", n => new JsonObject { ["probe"] = index, ["n"] = n }.ToJsonString(), StringComparer.Ordinal);
         // What does not depend on an answer goes at once: through the bastion each turn takes a second or two.
         var placing = EveryCopy.CopiesAsync(client, index, cancellation);
-        var (items, placed) = (await WriteAsync(index, written, cancellation), await placing);
+        var (items, placed) = (await WriteAsync(index, new(written) { [DeletedId] = "{}" }, cancellation), await placing);
         foreach (var (id, refusal) in items)
             if (refusal is not null)
                 return Finding.Fail($"write of {id} refused: {refusal}");
-        if (items.Count != Documents) return Finding.Fail($"Elasticsearch returned {items.Count} results for {Documents} writes");
+        if (items.Count != Documents + 1) return Finding.Fail($"Elasticsearch returned {items.Count} results for {Documents + 1} writes");
 
-        var searches = placed.Select(copy => client.SearchAsync(index, "probe", index, Documents, copy.NodeId!, cancellation)).ToList();
-        var (copies, found) = (await EveryCopy.ReadAsync(client, placed, [.. written.Keys], cancellation), await Task.WhenAll(searches));
+        await client.DeleteDocumentAsync(index, DeletedId, refresh: true, cancellation);
+        var search = Task.WhenAll(placed.Select(copy => client.SearchAsync(index, "probe", index, Documents, copy.NodeId!, cancellation)));
+        var (copies, found) = (await EveryCopy.ReadAsync(client, placed, [.. written.Keys, DeletedId], cancellation), await search);
         if (copies.Count < 2) return Finding.Fail($"only {copies.Count} of the test index's 2 shard copies started");
         var probedZones = copies.Select(copy => zones.GetValueOrDefault(copy.NodeName, "")).Distinct().ToList();
         if (probedZones.Count < 2) return Finding.Fail($"both copies are in zone {probedZones[0]}");
@@ -72,11 +76,9 @@ internal sealed class WriteProbe(ElasticsearchClient client, IClock clock)
                 copy.Content.GetValueOrDefault(pair.Key) is not { } text
                 || !JsonNode.DeepEquals(JsonNode.Parse(text), JsonNode.Parse(pair.Value)));
             if (wrong > 0) return Finding.Fail($"{wrong} of {Documents} documents are missing or different in the copy on {copy.NodeName}");
+            if (copy.Content.ContainsKey(DeletedId)) return Finding.Fail($"a deleted document can still be read on {copy.NodeName}");
             if (hits != Documents) return Finding.Fail($"a search on {copy.NodeName} finds {hits} of {Documents} documents");
         }
-        await client.DeleteDocumentAsync(index, "doc-1", refresh: true, cancellation);
-        if ((await EveryCopy.ReadAsync(client, placed, ["doc-1"], cancellation)).Any(copy => copy.Content.Count > 0))
-            return Finding.Fail("a deleted document can still be read");
         return Finding.Pass(
             $"{Documents} documents written, read and searched on {copies.Count} copies "
                 + $"({string.Join(", ", copies.Select(copy => copy.NodeName))}); deleting a document also worked");

@@ -32,6 +32,9 @@ internal sealed class FakeCluster : HttpMessageHandler
     /// <summary>Decides what happens to a write.</summary>
     internal Func<string, Fate> Fates { get; set; } = _ => Fate.Kept;
 
+    /// <summary>The zone whose copy keeps a deleted document, if any.</summary>
+    internal string? IgnoresDeletionsIn { get; set; }
+
     /// <summary>Zones that get a copy of a new index.</summary>
     internal string[] CopiesIn { get; set; } = ["a", "b"];
 
@@ -229,7 +232,7 @@ internal sealed class FakeCluster : HttpMessageHandler
 
     private (int, string) Remove(string index, string id)
     {
-        foreach (var copy in _indices[index].Values) copy.Remove(id);
+        foreach (var copy in _indices[index].Where(each => each.Key != IgnoresDeletionsIn)) copy.Value.Remove(id);
         return (200, $$"""{"_id":"{{id}}","result":"deleted"}""");
     }
 

@@ -34,6 +34,16 @@ public sealed class WriteProbeTests
         Assert.Empty(_cluster.Indices);
     }
 
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task Probe_WhoseDeletionMissesACopy_Fails(string zone)
+    {
+        _cluster.IgnoresDeletionsIn = zone;
+        var finding = await RunAsync();
+        Assert.Equal((Verdict.Fail, $"a deleted document can still be read on es-{zone}1"), (finding.Verdict, finding.Evidence));
+    }
+
     [Fact]
     public async Task Probe_NeverGreen_FailsAtItsBound()
     {
