@@ -42,8 +42,9 @@ public sealed class WriterPropertyTests
         await lab.SendAsync("PUT", "/_data_stream/logs-shop-default");
         await situation.SetUp(lab);
 
-        // The drill cannot compare a regular index that is continuously written to.
-        Assert.NotEmpty(await WriterProperty.RequireAsync(lab, situation.Command, name == "restore-drill" ? "logs-*" : "*"));
+        // The drill cannot compare a regular index that is continuously written to, and a restore refuses to replace one.
+        var pattern = name is "restore-drill" or "restore-declared" ? "logs-*" : "*";
+        Assert.NotEmpty(await WriterProperty.RequireAsync(lab, situation.Command, pattern));
     }
 
     /// <param name="rolloverTiming">Whether the rollover happens before the snapshot, after it, or never.</param>
